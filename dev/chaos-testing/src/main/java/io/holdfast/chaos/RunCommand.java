@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
       "  stale_owners    an application is frozen until its shards have moved",
       "  outages         all replicas are killed at once",
       "  lone_replicas   a replica is cut off from the other replicas",
-      "  majorities      two replicas are frozen, then the third; no hinted handoff",
-      "  flapping_links  short cuts of one replica; no hinted handoff",
+      "  majorities      two replicas are frozen, then the third; no hints or retries",
+      "  flapping_links  short cuts of one replica; no hints or retries",
       "%nA seed that is a multiple of five uses both JIT compilers; others use C1 only.",
       "A history takes some 70 MB for 100,000 operations."
     },

@@ -53,7 +53,7 @@ public enum PlantedBug {
           "io.holdfast.internal.fence.Claim", "decided", PlantedCode.ArgumentReturned.class)),
   /**
    * A claim reads, and so repairs, headers without content; a row without content is taken for one
-   * that had none.
+   * that had none, whatever its checksum says.
    */
   TAIL_READ_IN_PART(
       EnumSet.of(FaultSort.MAJORITIES),
@@ -64,7 +64,11 @@ public enum PlantedBug {
       new ChangedMethod(
           "io.holdfast.internal.cassandra.events.EventRows",
           "missing",
-          PlantedCode.NothingMissing.class)),
+          PlantedCode.NothingMissing.class),
+      new ChangedMethod(
+          "io.holdfast.internal.cassandra.events.EventChecksums",
+          "difference",
+          PlantedCode.NoDifference.class)),
   /** Nothing but the last row that is there tells a claim where a batch ends. */
   EPOCH_READ_REPAIRS_ONE_ROW(
       EnumSet.of(FaultSort.FLAPPING_LINKS),

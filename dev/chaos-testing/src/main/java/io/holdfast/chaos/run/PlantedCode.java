@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import io.holdfast.internal.fence.Tail;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +66,13 @@ final class PlantedCode {
     @Advice.OnMethodExit
     static void exit(@Advice.Return(readOnly = false) Set<?> missing) {
       missing = Set.of();
+    }
+  }
+
+  static final class NoDifference {
+    @Advice.OnMethodExit
+    static void exit(@Advice.Return(readOnly = false) Optional<?> difference) {
+      difference = Optional.empty();
     }
   }
 

@@ -6,6 +6,7 @@ import io.holdfast.chaos.history.Step;
 import io.holdfast.chaos.history.UnusableHistoryException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -139,11 +140,19 @@ public record RunSettings(
         : Map.of();
   }
 
-  /** Further settings of the applications: a stale owner must be replaced while it is frozen. */
+  /**
+   * Further settings of the applications. A stale owner must be replaced while it is frozen, and a
+   * retry would bring a stranded write to the other replicas.
+   */
   String applicationSettings() {
-    return faults.contains(FaultSort.STALE_OWNERS)
-        ? "pekko.cluster.split-brain-resolver.stable-after = 3 s"
-        : "";
+    List<String> lines = new ArrayList<>();
+    if (faults.contains(FaultSort.STALE_OWNERS)) {
+      lines.add("pekko.cluster.split-brain-resolver.stable-after = 3 s");
+    }
+    if (faults.stream().anyMatch(FaultSort::strandsWrites)) {
+      lines.add("holdfast.cassandra.retry-timeout = off");
+    }
+    return String.join("\n", lines);
   }
 
   /** The rack of the application with this number, as a setting. They take the racks in turn. */

@@ -70,6 +70,15 @@ class RunSettingsTest {
     assertThat(settings(FaultSort.USUAL, PlantedBug.NONE).cassandraSettings()).isEmpty();
   }
 
+  @Test
+  void aWriteThatAFaultStrandsOnOneReplicaIsNotRetried() {
+    for (FaultSort sort : Set.of(FaultSort.MAJORITIES, FaultSort.FLAPPING_LINKS)) {
+      assertThat(settings(Set.of(sort), PlantedBug.NONE).applicationSettings())
+          .isEqualTo("holdfast.cassandra.retry-timeout = off");
+    }
+    assertThat(settings(FaultSort.USUAL, PlantedBug.NONE).applicationSettings()).isEmpty();
+  }
+
   /** As the checker reads them from the history. */
   private List<Step> steps(Set<FaultSort> faults, PlantedBug bug, int seconds, int applications) {
     Map<String, String> described = settings(faults, bug, seconds, applications).described();
