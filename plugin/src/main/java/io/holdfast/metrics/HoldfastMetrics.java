@@ -21,7 +21,7 @@ import org.apache.pekko.cluster.MemberStatus;
  * }</pre>
  *
  * <p>Needs {@code io.micrometer:micrometer-core} on the class path; Holdfast does not include it.
- * {@code docs/operations/monitoring.md} explains each meter. If several actor systems are bound to
+ * {@code docs/reference/metrics.md} explains each meter. If several actor systems are bound to
  * one registry, they share its meters. Thread-safe.
  */
 public final class HoldfastMetrics implements MeterBinder {

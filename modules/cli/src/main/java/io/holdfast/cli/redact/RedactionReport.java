@@ -54,7 +54,7 @@ record RedactionReport(
       out.println(remaining.isEmpty() ? "Found nothing to remove." : "Nothing was changed.");
     } else if (applied) {
       out.printf(
-          "Made %s. Cassandra's files, backups and read models may still have the old bytes: see docs/operations/recovery.md#removing-a-secret.%n",
+          "Made %s. Cassandra's files, backups and read models may still have the old bytes: see docs/operations/secrets.md.%n",
           Plural.of(changes.size(), "change"));
     } else {
       out.println("Nothing was changed. Stop all nodes, and add --apply.");

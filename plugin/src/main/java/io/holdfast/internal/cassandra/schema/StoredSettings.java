@@ -146,7 +146,7 @@ public final class StoredSettings {
     if (!storedValue.equals(ownValue)) {
       String command =
           name.equals(Schema.LOCAL_DATACENTER)
-              ? " `holdfast switch-datacenter`. If '%s' is lost, see docs/operations/recovery.md, \"Data centres\""
+              ? " `holdfast switch-datacenter`. If '%s' is lost, see docs/operations/data-centres.md"
                   .formatted(storedValue)
               : ", with CONSISTENCY QUORUM: "
                   + SettingsTable.change(settings.keyspace(), name, storedValue, ownValue);
