@@ -30,6 +30,7 @@ class OrderList {
     TypedStreams<OrderEvent> orders = store.streams("Order", OrderEvent.class);
     return JdbcReadModel.builder(dataSource, "order-list")
         .onFailure(FailurePolicy.parkStream())
+        .onRebuild(connection -> jdbc.update("DELETE FROM order_list"))
         .build(
             orders,
             (connection, event) -> update(orders.entityId(event.streamId()), event.payload()));
