@@ -3,6 +3,8 @@ package io.holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import io.holdfast.cli.common.ConnectionOptions;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.internal.settings.Section;
 import java.net.InetSocketAddress;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
 
 /** Options and configuration files, without a Cassandra. */
 class OptionsTest {
@@ -28,6 +31,16 @@ class OptionsTest {
     Tool.Result refused = UNREACHABLE.run(print);
     assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
     assertThat(refused.err()).contains("HOLDFAST_NOT_SET").doesNotContain("\tat ");
+  }
+
+  @Test
+  void leavesOutANodesSettingsForKubernetes(@TempDir Path folder) throws Exception {
+    Path file = folder.resolve("node.conf");
+    Files.writeString(file, "holdfast { kubernetes.enabled = on, cassandra.keyspace = orders }");
+    ConnectionOptions options = new ConnectionOptions();
+    Config config = CommandLine.populateCommand(options, "--config", file.toString()).config();
+    assertThat(config.hasPath("holdfast.kubernetes")).isFalse();
+    assertThat(config.getString("holdfast.cassandra.keyspace")).isEqualTo("orders");
   }
 
   @Test

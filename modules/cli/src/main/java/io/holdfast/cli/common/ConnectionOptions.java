@@ -143,7 +143,8 @@ public final class ConnectionOptions {
       Config ofOptions = ConfigFactory.parseMap(optionsAsSettings(), "the command line");
       Config ofFile = file == null ? ConfigFactory.empty() : ConfigFactory.parseFile(file.toFile());
       Config merged = ofOptions.withFallback(ofFile).withFallback(ConfigFactory.parseMap(TIMEOUTS));
-      return withDatacenter(ConfigFactory.load(merged));
+      // The tool lacks that module, and would warn of its settings in a node's file.
+      return withDatacenter(ConfigFactory.load(merged).withoutPath("holdfast.kubernetes"));
     } catch (ConfigException e) {
       throw new IllegalArgumentException("The configuration is wrong: " + e.getMessage(), e);
     }

@@ -216,7 +216,7 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
     List<String> names = new SubscriptionResets(reads).names();
     if (!names.isEmpty()) {
       steps.add(
-          "reset %s to the beginning. Read models in SQL then empty and refill their tables"
+          "reset %s to the beginning. Read models in SQL with onRebuild then empty and refill their tables"
               .formatted(String.join(", ", names)));
     }
     steps.add("verify the store");
