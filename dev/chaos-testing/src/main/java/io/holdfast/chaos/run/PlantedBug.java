@@ -56,7 +56,7 @@ public enum PlantedBug {
    * that had none, whatever its checksum says.
    */
   TAIL_READ_IN_PART(
-      EnumSet.of(FaultSort.MAJORITIES),
+      EnumSet.of(FaultSort.FLAPPING_LINKS),
       new ChangedTexts(
           "io.holdfast.internal.cassandra.events.EventsTable",
           "payload, event_id, event_type, content_type, json, metadata(?=.*(writetime|LIMIT 1))",
@@ -78,7 +78,7 @@ public enum PlantedBug {
           PlantedCode.BatchEndsWithRow.class)),
   /** A claim takes a batch for whole after its first page; reads pass over what is missing. */
   BATCH_READ_IN_TWO_PAGES(
-      EnumSet.of(FaultSort.MAJORITIES),
+      EnumSet.of(FaultSort.FLAPPING_LINKS),
       new ChangedMethod(
           "io.holdfast.internal.cassandra.events.BatchReads",
           "selectBatch",

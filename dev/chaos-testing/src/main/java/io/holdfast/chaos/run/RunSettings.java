@@ -142,7 +142,7 @@ public record RunSettings(
 
   /**
    * Further settings of the applications. A stale owner must be replaced while it is frozen, and a
-   * retry would bring a stranded write to the other replicas.
+   * retry or a hedge would bring a stranded write to the other replicas.
    */
   String applicationSettings() {
     List<String> lines = new ArrayList<>();
@@ -150,7 +150,7 @@ public record RunSettings(
       lines.add("pekko.cluster.split-brain-resolver.stable-after = 3 s");
     }
     if (faults.stream().anyMatch(FaultSort::strandsWrites)) {
-      lines.add("holdfast.cassandra.retry-timeout = off");
+      lines.add("holdfast.cassandra { retry-timeout = off, hedge-delay = off }");
     }
     return String.join("\n", lines);
   }

@@ -71,10 +71,10 @@ class RunSettingsTest {
   }
 
   @Test
-  void aWriteThatAFaultStrandsOnOneReplicaIsNotRetried() {
+  void aWriteThatAFaultStrandsOnOneReplicaIsNotSentAgain() {
     for (FaultSort sort : Set.of(FaultSort.MAJORITIES, FaultSort.FLAPPING_LINKS)) {
       assertThat(settings(Set.of(sort), PlantedBug.NONE).applicationSettings())
-          .isEqualTo("holdfast.cassandra.retry-timeout = off");
+          .isEqualTo("holdfast.cassandra { retry-timeout = off, hedge-delay = off }");
     }
     assertThat(settings(FaultSort.USUAL, PlantedBug.NONE).applicationSettings()).isEmpty();
   }
