@@ -132,12 +132,18 @@ public record RunSettings(
 
   /**
    * Further settings of Cassandra. With faults that are to leave writes on a single replica, such a
-   * write must not reach the others later.
+   * write must not reach the others later. In an outage, a kill must lose what a power failure
+   * would: a compressed commit log stays in the process until it is synced.
    */
   Map<String, String> cassandraSettings() {
-    return faults.stream().anyMatch(FaultSort::strandsWrites)
-        ? Map.of("hinted_handoff_enabled", "false", "write_request_timeout", "2s")
-        : Map.of();
+    Map<String, String> all = new LinkedHashMap<>();
+    if (faults.stream().anyMatch(FaultSort::strandsWrites)) {
+      all.putAll(Map.of("hinted_handoff_enabled", "false", "write_request_timeout", "2s"));
+    }
+    if (faults.contains(FaultSort.OUTAGES)) {
+      all.put("commitlog_compression", "[{class_name: LZ4Compressor}]");
+    }
+    return all;
   }
 
   /**

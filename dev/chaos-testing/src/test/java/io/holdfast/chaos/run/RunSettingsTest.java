@@ -67,6 +67,8 @@ class RunSettingsTest {
     }
     assertThat(settings(Set.of(FaultSort.MAJORITIES), PlantedBug.NONE).cassandraSettings())
         .containsEntry("hinted_handoff_enabled", "false");
+    assertThat(settings(Set.of(FaultSort.OUTAGES), PlantedBug.NONE).cassandraSettings())
+        .containsKey("commitlog_compression");
     assertThat(settings(FaultSort.USUAL, PlantedBug.NONE).cassandraSettings()).isEmpty();
   }
 
