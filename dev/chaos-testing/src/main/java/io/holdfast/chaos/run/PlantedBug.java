@@ -56,10 +56,11 @@ public enum PlantedBug {
    * that had none, whatever its checksum says.
    */
   TAIL_READ_IN_PART(
-      EnumSet.of(FaultSort.FLAPPING_LINKS),
+      EnumSet.of(FaultSort.MAJORITIES),
       new ChangedTexts(
           "io.holdfast.internal.cassandra.events.EventsTable",
-          "payload, event_id, event_type, content_type, json, metadata(?=.*(writetime|LIMIT 1))",
+          "payload, event_id, event_type, content_type, json, metadata(?=.*(writetime|LIMIT 1))"
+              + "(?!.*partition_nr = 0)", // not the first rows, which a rebuild decodes
           "header, header, event_type, header, header, header"),
       new ChangedMethod(
           "io.holdfast.internal.cassandra.events.EventRows",
