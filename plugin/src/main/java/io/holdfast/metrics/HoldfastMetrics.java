@@ -21,8 +21,8 @@ import org.apache.pekko.cluster.MemberStatus;
  * }</pre>
  *
  * <p>Needs {@code io.micrometer:micrometer-core} on the class path; Holdfast does not include it.
- * {@code docs/reference/metrics.md} explains each meter. If several actor systems are bound to
- * one registry, they share its meters. Thread-safe.
+ * {@code docs/reference/metrics.md} explains each meter. If several actor systems are bound to one
+ * registry, they share its meters. Thread-safe.
  */
 public final class HoldfastMetrics implements MeterBinder {
   private final ActorSystem system;
