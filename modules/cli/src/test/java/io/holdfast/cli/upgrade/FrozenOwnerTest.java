@@ -38,7 +38,8 @@ class FrozenOwnerTest {
 
       owner.jvm().resume();
       assertThat(owner.ask("append Order|1 Placed")).startsWith("failed");
-      assertThat(owner.ask("append Order|2 Placed")).contains("until it is started again");
+      // It may notice the lock or the dropped tables first.
+      assertThat(owner.ask("append Order|2 Placed")).contains("The node serves no requests");
     }
   }
 
