@@ -62,7 +62,16 @@ class ReleasedSettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"1908ca47", "00a1a07d", "a7b76198", "186bd455", "a2bd545d", "37a8bd50"})
+  @ValueSource(
+      strings = {
+        "1908ca47",
+        "00a1a07d",
+        "a7b76198",
+        "186bd455",
+        "a2bd545d",
+        "37a8bd50",
+        "918bfe39"
+      })
   void aWholeCopyOfALaterReferenceIsAccepted(String release) {
     Config copy = ConfigFactory.parseFile(new File("src/test/released", release + ".conf"));
     assertThat(RELEASED.lines()).containsAll(names("holdfast", copy.getValue("holdfast")).toList());

@@ -71,7 +71,7 @@ class RollingUpgradeTest {
   /** The first two have the schema versions 8 and 9, so the migration adds tables under load. */
   @ParameterizedTest
   @Tag("exhaustive")
-  @ValueSource(strings = {"1908ca47", "00a1a07d", "a7b76198", "186bd455", "a2bd545d"})
+  @ValueSource(strings = {"1908ca47", "00a1a07d", "a7b76198", "186bd455", "a2bd545d", "37a8bd50"})
   void maySkipReleases(String commit, @TempDir Path folder) throws Exception {
     upgradeAndReturn(new Release(commit), folder);
   }
