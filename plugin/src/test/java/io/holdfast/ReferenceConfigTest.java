@@ -175,9 +175,10 @@ class ReferenceConfigTest {
   }
 
   private static boolean isReadByPekko(String key) {
-    return READ_BY_PEKKO.entrySet().stream()
-        .filter(section -> key.startsWith(section.getKey() + "."))
-        .map(section -> section.getValue() + key.substring(section.getKey().length()))
-        .anyMatch(ALL::hasPath);
+    return key.endsWith("-dispatcher.mailbox-type")
+        || READ_BY_PEKKO.entrySet().stream()
+            .filter(section -> key.startsWith(section.getKey() + "."))
+            .map(section -> section.getValue() + key.substring(section.getKey().length()))
+            .anyMatch(ALL::hasPath);
   }
 }

@@ -24,6 +24,8 @@ import org.apache.pekko.persistence.SnapshotMetadata;
  * running actor fails; but that actor could still save a snapshot. Sequence numbers and revisions
  * are never used again, and the id stays listed.
  *
+ * <p>An id of the event store's streams is not refused: that stream's events are deleted, too.
+ *
  * <p>The ids of a list are handled in order, up to the first failure. A stage fails with a {@link
  * JournalException} that names the id; part of the work may already be done, and a retry completes
  * it. Invalid arguments throw an {@link IllegalArgumentException} before anything is deleted.

@@ -7,17 +7,17 @@ import com.typesafe.config.Config;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.UnsettledStream;
-import io.holdfast.internal.fitness.SnapshotOrigins;
 import io.holdfast.internal.journal.DowningCheck;
 import io.holdfast.internal.journal.JournalParts;
 import io.holdfast.internal.journal.Maintenance;
 import io.holdfast.internal.journal.MisconfiguredPlugin;
 import io.holdfast.internal.journal.OwnerRequest;
 import io.holdfast.internal.journal.PartsRequest;
-import io.holdfast.internal.journal.ReplayBackpressure;
 import io.holdfast.internal.journal.StateWrite;
 import io.holdfast.internal.pekko.MessageCases;
+import io.holdfast.internal.pekko.OpenReplays;
 import io.holdfast.internal.pekko.PekkoVersion;
+import io.holdfast.internal.pekko.ReplayFilters;
 import io.holdfast.internal.pekko.ReplayRequest;
 import io.holdfast.internal.pekko.WriteRequest;
 import io.holdfast.internal.settings.Section;
@@ -35,6 +35,7 @@ import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.jspecify.annotations.Nullable;
 import scala.PartialFunction;
+import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -63,8 +64,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
   private final @Nullable MisconfiguredPlugin refusal;
 
   private final @Nullable JournalParts parts;
-  private String store = Section.DEFAULT_STORE;
-  private @Nullable ReplayRequest lastReplayRequest;
+  private final ReplayFilters filters;
   private Cancellable maintenanceTimer = Cancellable.alreadyCancelled();
 
   /**
@@ -79,6 +79,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
     } catch (RuntimeException wrong) {
       refused = new MisconfiguredPlugin(path, wrong);
     }
+    this.filters = new ReplayFilters(config);
     this.parts = built;
     this.refusal = refused;
   }
@@ -86,7 +87,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
   private JournalParts build(Config config, String path) {
     PekkoVersion.check();
     ActorSystem system = context().system();
-    store = Section.storeAround(system.settings().config(), path, config);
+    String store = Section.storeAround(system.settings().config(), path, config);
     InstantSource clock =
         system
             .settings()
@@ -148,7 +149,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
         .match(StateWrite.class, write -> write.run(parts().writer()))
         .match(PartsRequest.class, request -> request.result().complete(parts()))
         .match(UnsettledStream.class, stream -> parts().maintenance().cutOffClaims().add(stream))
-        .match(ActorIdentity.class, ReplayBackpressure::onIdentity) // An actor has taken a page.
+        .match(ActorIdentity.class, OpenReplays.of(context().system())::onIdentity)
         .matchEquals(Maintain.INSTANCE, ignored -> parts().maintenance().run())
         .build()
         .onMessage();
@@ -163,7 +164,10 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
     return PluginFuture.of(parts().writes().write(all));
   }
 
-  /** Writes bypass Pekko's handling, which costs a timer and a thread switch per write. */
+  /**
+   * Writes bypass Pekko's handling, which costs a timer and a thread switch per write. So do
+   * replays, which Pekko can neither pace nor abandon.
+   */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
     if (refusal != null) {
@@ -178,20 +182,26 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
     if (ReplayRequest.offersBatches(message)) {
       return;
     }
-    ReplayRequest replay = ReplayRequest.of(message);
+    ReplayRequest replay = ReplayRequest.of(message, context().system());
     if (replay != null) {
-      lastReplayRequest = replay; // Pekko does not tell a journal for which actor it replays.
-      SnapshotOrigins.of(context().system()).onReplay(replay, store);
+      filters.apply(replay, context());
+      parts().recoveries().execute(replay, this::adapted);
+      return;
     }
     super.aroundReceive(receive, message);
   }
 
-  /** Pekko calls this while it receives a request to replay, and replays afterwards. */
+  private List<PersistentRepr> adapted(PersistentRepr stored) {
+    return CollectionConverters.asJava(adaptFromJournal(stored));
+  }
+
+  /**
+   * Only for callers of the plugin's SPI. {@link #aroundReceive} takes the recoveries of actors.
+   */
   @Override
   public PluginFuture<Long> doAsyncReadHighestSequenceNr(
       String persistenceId, long fromSequenceNr) {
-    return PluginFuture.of(
-        parts().recoveries().recover(persistenceId, fromSequenceNr, lastReplayRequest));
+    return PluginFuture.of(parts().recoveries().recover(persistenceId, fromSequenceNr));
   }
 
   @Override

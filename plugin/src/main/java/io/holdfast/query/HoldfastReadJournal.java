@@ -175,8 +175,9 @@ public final class HoldfastReadJournal
   }
 
   /**
-   * The ids of all persistent actors that have ever written an event. Their order has no meaning,
-   * but is always the same. An id remains when all its events are deleted.
+   * The ids of all persistent actors that have ever written an event, and of the event store's
+   * streams. Their order has no meaning, but is always the same. An id remains when all its events
+   * are deleted.
    */
   @Override
   public Source<String, NotUsed> currentPersistenceIds() {

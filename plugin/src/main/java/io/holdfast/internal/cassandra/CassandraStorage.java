@@ -176,8 +176,11 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   /** Reads a range of one stream's rows. The caller must close the result. */
   public CompletionStage<ReadAhead<EventRow>> readEvents(
       String persistenceId, EventPages.Range range, Use use) {
-    return eventPages(persistenceId, range)
-        .thenApply(pages -> new ReadAhead<>(readBudget(), use, pages, System::nanoTime));
+    return eventPages(persistenceId, range).thenApply(pages -> readAhead(pages, use));
+  }
+
+  public ReadAhead<EventRow> readAhead(EventPages pages, Use use) {
+    return new ReadAhead<>(readBudget(), use, pages, System::nanoTime);
   }
 
   public CompletionStage<EventPages> eventPages(String persistenceId, EventPages.Range range) {

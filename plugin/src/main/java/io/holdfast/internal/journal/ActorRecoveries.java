@@ -3,6 +3,7 @@ package io.holdfast.internal.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRow;
@@ -11,14 +12,21 @@ import io.holdfast.internal.cassandra.memory.ReadAhead;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.errors.OnceEach;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.RecoveredStream;
+import io.holdfast.internal.fitness.SnapshotOrigins;
+import io.holdfast.internal.journal.EventReplay.Receiver;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.TimedOperation;
 import io.holdfast.internal.pekko.ReplayRequest;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.persistence.PersistentRepr;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * Recovers the streams of persistent actors, and replays their events. Deleted events that are
  * still kept for the feed are hidden by {@link KeptDeletions#applyTo}. Thread-safe.
  *
+ * @param latestSnapshots see {@link SnapshotOrigins#onReplay}
  * @param gaps the ids whose gap after a snapshot has been logged
  */
 public record ActorRecoveries(
@@ -34,65 +43,134 @@ public record ActorRecoveries(
     JournalSettings settings,
     OwnDeletions deletions,
     EventReplay events,
-    ReplayBackpressure replays,
+    ActorRef journal,
+    OutageBreaker breaker,
+    Function<ReplayRequest, OptionalLong> latestSnapshots,
     Measurements measurements,
     OnceEach gaps) {
   private static final Logger LOG = LoggerFactory.getLogger(ActorRecoveries.class);
+
+  /** The events that a recovery needs, and the snapshot that was the latest one when it began. */
+  private record Needed(
+      String persistenceId, long from, long to, long max, OptionalLong latestSnapshot) {}
+
+  /** Recovers the stream, sends its events at the pace of the actor, and answers the request. */
+  public void execute(
+      ReplayRequest request, Function<PersistentRepr, List<PersistentRepr>> adapters) {
+    String id = request.persistenceId();
+    long from = request.fromSequenceNr();
+    OptionalLong latestSnapshot = latestSnapshots.apply(request);
+    Receiver actor =
+        new Receiver(
+            stored -> adapters.apply(stored).forEach(request::send), () -> whenTaken(request));
+    breaker
+        .guarded(() -> recover(id, Math.max(0, from - 1)))
+        .thenCompose(
+            highest -> {
+              long to = Math.min(request.toSequenceNr(), highest);
+              return replay(new Needed(id, from, to, request.maxEvents(), latestSnapshot), actor)
+                  .thenRun(() -> request.succeed(highest));
+            })
+        .exceptionally(
+            failure -> {
+              request.fail(ScalaFutures.translate(Stages.unwrap(failure)));
+              return null;
+            });
+  }
+
+  /** A local actor always answers. A node that uses Pekko's proxy may have ended. */
+  private CompletionStage<Void> whenTaken(ReplayRequest request) {
+    CompletableFuture<Void> taken = request.whenTaken(journal);
+    return request.actor().path().address().hasLocalScope()
+        ? taken
+        : Stages.within(
+            settings.replayPatience(),
+            taken,
+            late ->
+                new IllegalStateException(
+                    "%s has not taken its events for %s s. Raise recovery-event-timeout if it is only slow"
+                        .formatted(request.actor(), settings.replayPatience().toSeconds()),
+                    late));
+  }
 
   /**
    * Returns the sequence number after which the actor writes.
    *
    * @param snapshotSequenceNr the sequence number of the actor's snapshot; 0 for none
-   * @param request the last one that the journal got. If it has this id, its actor paces the replay
    */
-  public CompletionStage<Long> recover(
-      String persistenceId, long snapshotSequenceNr, @Nullable ReplayRequest request) {
+  public CompletionStage<Long> recover(String persistenceId, long snapshotSequenceNr) {
     PersistenceIds.check(persistenceId);
     return Stopwatch.start(measurements, TimedOperation.RECOVERY)
         .stopAfter(
-            storage.started().thenCompose(started -> highest(persistenceId, snapshotSequenceNr)))
-        .thenApply(
-            highest -> {
-              if (request != null && request.persistenceId().equals(persistenceId)) {
-                replays.expect(request, highest);
-              }
-              return highest;
-            });
+            storage.started().thenCompose(started -> highest(persistenceId, snapshotSequenceNr)));
   }
 
-  /** Passes at most {@code max} events of a recovered stream to its actor, at that actor's pace. */
+  /** Passes at most {@code max} events of a recovered stream to a consumer, without pacing. */
   public CompletionStage<Void> replay(
-      String persistenceId,
-      long fromSequenceNr,
-      long toSequenceNr,
-      long max,
-      Consumer<PersistentRepr> toActor) {
-    // Even an empty replay must remove the actor that recover() has recorded.
-    ReplayBackpressure.Replay pace = replays.begin(persistenceId);
-    if (max <= 0) {
+      String persistenceId, long from, long to, long max, Consumer<PersistentRepr> consumer) {
+    return replay(
+        new Needed(persistenceId, from, to, max, OptionalLong.empty()),
+        new Receiver(consumer, () -> completedFuture(null)));
+  }
+
+  private CompletionStage<Void> replay(Needed needed, Receiver receiver) {
+    if (needed.max() <= 0 || needed.to() <= 0 || needed.from() > needed.to()) {
       return completedFuture(null);
     }
     return Stopwatch.start(measurements, TimedOperation.REPLAY)
         .stopAfter(
             writer
-                .use(w -> w.current(persistenceId))
+                .use(w -> w.current(needed.persistenceId()))
                 .thenApply(KeptDeletions::applyTo)
                 .thenCompose(
                     stream ->
-                        readUndeleted(persistenceId, stream, fromSequenceNr, toSequenceNr, max))
-                .thenCompose(pages -> events.run(pages, max, toActor, pace)));
+                        checkSnapshot(needed, stream.deletedTo())
+                            .thenCompose(checked -> replayUndeleted(needed, stream, receiver))));
   }
 
-  private CompletionStage<ReadAhead<EventRow>> readUndeleted(
-      String persistenceId,
-      RecoveredStream stream,
-      long fromSequenceNr,
-      long toSequenceNr,
-      long max) {
-    warnOfGap(persistenceId, fromSequenceNr - 1, stream.deletedTo());
-    long from = Math.max(Math.max(1, fromSequenceNr), stream.deletedTo() + 1);
-    long to = Math.min(toSequenceNr, stream.highestSequenceNr());
-    return read(persistenceId, range(from, to, max).with(stream.sizes()));
+  /**
+   * Until the stream was claimed, an actor on another node could save a snapshot and delete the
+   * events behind it. The snapshot that this actor has loaded is then no longer enough.
+   */
+  private CompletionStage<Void> checkSnapshot(Needed needed, long deletedTo) {
+    long loaded = needed.latestSnapshot().orElse(Long.MAX_VALUE);
+    if (loaded >= deletedTo) {
+      return completedFuture(null);
+    }
+    return storage
+        .with(tables -> tables.snapshotLoads().highestAfter(needed.persistenceId(), loaded))
+        .thenAccept(
+            newer -> {
+              if (newer > 0) {
+                throw deletedMeanwhile(needed, deletedTo);
+              }
+            });
+  }
+
+  private CompletionStage<Void> replayUndeleted(
+      Needed needed, RecoveredStream stream, Receiver receiver) {
+    warnOfGap(needed.persistenceId(), needed.from() - 1, stream.deletedTo());
+    long from = Math.max(Math.max(1, needed.from()), stream.deletedTo() + 1);
+    long to = Math.min(needed.to(), stream.highestSequenceNr());
+    return storage
+        .eventPages(needed.persistenceId(), range(from, to, needed.max()).with(stream.sizes()))
+        .thenCompose(
+            pages ->
+                events
+                    .run(storage.readAhead(pages, use()), needed.max(), receiver)
+                    .thenRun(
+                        () -> {
+                          if (pages.goneTo() > 0) {
+                            throw deletedMeanwhile(needed, pages.goneTo());
+                          }
+                        }));
+  }
+
+  private static StorageException deletedMeanwhile(Needed needed, long deletedTo) {
+    return new StorageException(
+        "the events of '%s' were deleted up to %s while its actor recovered, so its state would lack some. Start the actor again; it then loads the latest snapshot"
+            .formatted(needed.persistenceId(), deletedTo),
+        StorageException.Effect.NONE);
   }
 
   /** Pekko allows a deletion without any snapshot, but a snapshot before it gives a torn state. */
@@ -110,8 +188,8 @@ public record ActorRecoveries(
     return new EventPages.Range(from, to, max, settings.replayPageSize(), /* reverse= */ false);
   }
 
-  private CompletionStage<ReadAhead<EventRow>> read(String persistenceId, EventPages.Range range) {
-    return storage.readEvents(persistenceId, range, Use.byNode(settings.replayPatience()));
+  private Use use() {
+    return Use.byNode(settings.replayPatience());
   }
 
   /**
@@ -160,7 +238,8 @@ public record ActorRecoveries(
   }
 
   private CompletionStage<Boolean> isComplete(String persistenceId, long from, long to) {
-    return read(persistenceId, range(from, to, Long.MAX_VALUE))
+    return storage
+        .readEvents(persistenceId, range(from, to, Long.MAX_VALUE), use())
         .thenCompose(pages -> count(pages, 0).whenComplete((count, failure) -> pages.close()))
         .thenApply(count -> count == to - from + 1);
   }

@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.memory.ReadAhead;
-import io.holdfast.internal.journal.ReplayBackpressure.Replay;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.persistence.PersistentRepr;
 
 /**
@@ -24,15 +24,21 @@ import org.apache.pekko.persistence.PersistentRepr;
  */
 public record EventReplay(EventMapper mapper, Measurements measurements, Executor executor) {
   /**
-   * Passes at most {@code max} events to the consumer, in order. No page may begin after these.
+   * Takes the events of a replay.
    *
-   * @param pace tells when the actor has taken a page, so that its mailbox holds only one
+   * @param whenTaken completes when the actor has taken all events so far, so that its mailbox
+   *     holds only one page
+   */
+  record Receiver(Consumer<PersistentRepr> consumer, Supplier<CompletionStage<Void>> whenTaken) {}
+
+  /**
+   * Passes at most {@code max} events to the receiver, in order. No page may begin after these.
+   *
    * @return fails with the exception of the first event that cannot be deserialized, after the
    *     events before it
    */
-  public CompletionStage<Void> run(
-      ReadAhead<EventRow> pages, long max, Consumer<PersistentRepr> consumer, Replay pace) {
-    return nextPage(new Run(pages, consumer, pace), max)
+  CompletionStage<Void> run(ReadAhead<EventRow> pages, long max, Receiver receiver) {
+    return nextPage(new Run(pages, receiver), max)
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -41,7 +47,7 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
             });
   }
 
-  private record Run(ReadAhead<EventRow> pages, Consumer<PersistentRepr> consumer, Replay pace) {}
+  private record Run(ReadAhead<EventRow> pages, Receiver receiver) {}
 
   private CompletionStage<Void> nextPage(Run run, long remaining) {
     return run.pages().next().thenComposeAsync(page -> deserialize(run, page, remaining), executor);
@@ -69,8 +75,8 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
       List<CompletableFuture<PersistentRepr>> events,
       long remaining) {
     int readable = countUntilFailed(events);
-    Runnable sendPage = () -> callConsumer(rows, events.subList(0, readable), run.consumer());
-    CompletionStage<Void> taken = run.pace().send(sendPage);
+    callConsumer(rows, events.subList(0, readable), run.receiver().consumer());
+    CompletionStage<Void> taken = run.receiver().whenTaken().get();
     if (readable < events.size()) {
       CompletableFuture<PersistentRepr> failed = events.get(readable);
       return taken.thenCompose(done -> failed.<Void>thenApply(never -> null)); // Rethrows.

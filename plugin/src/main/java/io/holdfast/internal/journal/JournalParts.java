@@ -11,6 +11,7 @@ import io.holdfast.internal.feed.summary.BackgroundSummaries;
 import io.holdfast.internal.feed.summary.Summarizer;
 import io.holdfast.internal.fence.Adoption;
 import io.holdfast.internal.fence.Writer;
+import io.holdfast.internal.fitness.SnapshotOrigins;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.notifications.HintSender;
 import io.holdfast.internal.settings.Section;
@@ -83,7 +84,9 @@ public record JournalParts(
             settings,
             ownDeletions,
             new EventReplay(mapper, measurements, system.dispatcher()),
-            new ReplayBackpressure(context.self()),
+            context.self(),
+            new OutageBreaker(journal.section("circuit-breaker"), system.scheduler()),
+            request -> SnapshotOrigins.of(system).onReplay(request, store),
             measurements,
             new OnceEach()),
         new OwnerRequests(storage, settings, writer, writes, requests, measurements),

@@ -21,7 +21,6 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.pattern.CircuitBreaker;
 import org.apache.pekko.pattern.CircuitBreakerOpenException;
-import scala.concurrent.ExecutionContext;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
@@ -54,13 +53,7 @@ public final class WriteRequests {
     this.callTimeout = breakerSection.positiveTime("call-timeout");
     this.callTimeoutPath = breakerSection.pathOf("call-timeout");
     this.resetTimeout = breakerSection.positiveTime("reset-timeout");
-    this.breaker =
-        new CircuitBreaker(
-            scheduler,
-            breakerSection.integer("max-failures", 1, Integer.MAX_VALUE),
-            DurationConverters.toScala(callTimeout),
-            DurationConverters.toScala(resetTimeout),
-            ExecutionContext.parasitic$.MODULE$);
+    this.breaker = OutageBreaker.configured(breakerSection, scheduler);
     Arrays.setAll(answerLocks, i -> new Object());
   }
 

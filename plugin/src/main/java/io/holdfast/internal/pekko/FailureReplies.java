@@ -24,6 +24,8 @@ public final class FailureReplies {
     WriteRequest write = WriteRequest.of(request, plugin);
     if (write != null) {
       write.fail(failure);
+    } else if (request instanceof ReplayRequest replay) {
+      replay.fail(failure);
     } else if (request instanceof ReplayMessages replay) {
       replay.persistentActor().tell(new ReplayMessagesFailure(failure), plugin);
     } else if (request instanceof DeleteMessagesTo deletion) {

@@ -5,16 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigFactory;
 import java.net.URLEncoder;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.cluster.sharding.typed.internal.EntityRefImpl;
 import org.apache.pekko.cluster.sharding.typed.internal.EntityTypeKeyImpl;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.journal.EventAdapters;
 import scala.runtime.BoxedUnit;
 
 /** Finds actors that Pekko starts and does not expose. */
@@ -24,6 +27,23 @@ public final class PluginActors {
   /** The actor of a journal, which starts if it does not run. */
   public static ActorRef journal(ActorSystem system, String pluginId) {
     return Persistence.get(system).journalFor(pluginId, ConfigFactory.empty());
+  }
+
+  /**
+   * The event adapters of a journal. If only a configuration that was given at run time has its
+   * section, they are unknown until the journal has started.
+   */
+  public static Optional<EventAdapters> adapters(ActorSystem system, String pluginId) {
+    Persistence persistence = Persistence.get(system);
+    if (pluginId.isEmpty() || system.settings().config().hasPath(pluginId)) {
+      return Optional.of(persistence.adaptersFor(pluginId));
+    }
+    // Pekko demands a section, but keeps the first one that it was given, even this empty one.
+    return ((ActorRefWithCell) ((ExtendedActorSystem) system).systemGuardian())
+            .children()
+            .exists(plugin -> plugin.path().name().equals(pluginId))
+        ? Optional.of(persistence.adaptersFor(pluginId, ConfigFactory.empty().atPath(pluginId)))
+        : Optional.empty();
   }
 
   /**

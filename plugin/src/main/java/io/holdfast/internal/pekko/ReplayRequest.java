@@ -1,16 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.pekko;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.JournalProtocol.RecoverySuccess;
 import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
+import org.apache.pekko.persistence.JournalProtocol.ReplayMessagesFailure;
+import org.apache.pekko.persistence.JournalProtocol.ReplayedMessage;
+import org.apache.pekko.persistence.PersistentRepr;
 import org.jspecify.annotations.Nullable;
 
-/** A persistent actor's request to recover. Pekko's plugin API does not name the actor. */
-public record ReplayRequest(
-    String persistenceId, long fromSequenceNr, long toSequenceNr, ActorRef actor) {
+/**
+ * A persistent actor's request to recover, and the only way for answers to that actor. Nothing is
+ * sent after the replay has ended or has been abandoned; {@link OpenReplays} says why. Thread-safe.
+ */
+public final class ReplayRequest {
   /** A name, because Pekko 1 does not have the class. */
   private static final String OFFER_OF_BATCHES =
       "org.apache.pekko.persistence.JournalProtocol$ReplayMessagesWithBatching";
+
+  private final ReplayMessages request;
+  private final OpenReplays replays;
+  private volatile Consumer<Object> answers = this::deliver;
+
+  @GuardedBy("this")
+  private boolean isOpen = true;
+
+  @GuardedBy("this")
+  private CompletableFuture<Void> lastProbe = completedFuture(null);
+
+  ReplayRequest(ReplayMessages request, OpenReplays replays) {
+    this.request = request;
+    this.replays = replays;
+  }
 
   /**
    * Whether an actor of Pekko 2 offers to recover in batches of sequence numbers. The protocol lets
@@ -21,14 +50,91 @@ public record ReplayRequest(
     return message.getClass().getName().equals(OFFER_OF_BATCHES);
   }
 
-  /** Returns {@code null} if the message is something else. */
-  public static @Nullable ReplayRequest of(Object message) {
-    return message instanceof ReplayMessages replay
-        ? new ReplayRequest(
-            replay.persistenceId(),
-            replay.fromSequenceNr(),
-            replay.toSequenceNr(),
-            replay.persistentActor())
-        : null;
+  /**
+   * Returns {@code null} if the message is something else. {@link RecoveryMailbox} has opened the
+   * request already, unless the application has given the journal another dispatcher.
+   */
+  public static @Nullable ReplayRequest of(Object message, ActorSystem system) {
+    if (message instanceof ReplayMessages replay) {
+      return OpenReplays.of(system).open(replay);
+    }
+    return message instanceof ReplayRequest opened ? opened : null;
+  }
+
+  static IllegalStateException abandoned() {
+    return new IllegalStateException("the actor stopped before its recovery was complete");
+  }
+
+  public String persistenceId() {
+    return request.persistenceId();
+  }
+
+  public long fromSequenceNr() {
+    return request.fromSequenceNr();
+  }
+
+  public long toSequenceNr() {
+    return request.toSequenceNr();
+  }
+
+  public long maxEvents() {
+    return request.max();
+  }
+
+  public ActorRef actor() {
+    return request.persistentActor();
+  }
+
+  /** Puts a step in front of the delivery. Call it before the first answer. */
+  void routeThrough(UnaryOperator<Consumer<Object>> step) {
+    answers = step.apply(this::deliver);
+  }
+
+  public void send(PersistentRepr event) {
+    answers.accept(new ReplayedMessage(event));
+  }
+
+  public void succeed(long highestSequenceNr) {
+    answers.accept(new RecoverySuccess(highestSequenceNr));
+  }
+
+  public void fail(Throwable cause) {
+    answers.accept(new ReplayMessagesFailure(cause));
+  }
+
+  static boolean isLast(Object answer) {
+    return !(answer instanceof ReplayedMessage);
+  }
+
+  private synchronized void deliver(Object answer) {
+    if (isOpen) {
+      if (isLast(answer)) {
+        close();
+      }
+      actor().tell(answer, ActorRef.noSender());
+    }
+  }
+
+  /**
+   * Completes when the actor has taken the events that it was sent. Fails if it has stopped, or has
+   * abandoned the replay.
+   */
+  public synchronized CompletableFuture<Void> whenTaken(ActorRef journal) {
+    lastProbe = isOpen ? replays.probe(actor(), journal) : failedFuture(abandoned());
+    return lastProbe;
+  }
+
+  void abandon() {
+    CompletableFuture<Void> probe;
+    synchronized (this) {
+      close();
+      probe = lastProbe;
+    }
+    probe.completeExceptionally(abandoned());
+  }
+
+  private synchronized void close() {
+    isOpen = false;
+    replays.remove(this);
   }
 }

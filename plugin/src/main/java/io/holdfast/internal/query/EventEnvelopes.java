@@ -4,9 +4,11 @@ package io.holdfast.internal.query;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.serialization.ObjectSerialization;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.Persistence;
@@ -23,13 +25,28 @@ import scala.jdk.javaapi.CollectionConverters;
 public final class EventEnvelopes {
   private final ObjectSerialization objects;
   private final Persistence persistence;
-  private final EventAdapters adapters;
+  private final ActorSystem system;
+  private final String journal;
+  private volatile Optional<EventAdapters> adapters;
 
   /** Applies the event adapters of the journal at this path of the configuration. */
   public EventEnvelopes(ActorSystem system, String journal) {
     this.objects = new ObjectSerialization(system);
     this.persistence = Persistence.get(system);
-    this.adapters = persistence.adaptersFor(journal);
+    this.system = system;
+    this.journal = journal;
+    this.adapters = PluginActors.adapters(system, journal);
+  }
+
+  private EventAdapters adapters() {
+    if (adapters.isEmpty()) {
+      adapters = PluginActors.adapters(system, journal);
+    }
+    return adapters.orElseThrow(
+        () ->
+            new IllegalStateException(
+                "write-plugin = %s: this journal has not started, and the configuration of the actor system has no such section, so its event adapters are unknown. Add the section there, or start an actor with that journal before the query. If it has no adapters, leave write-plugin at its default"
+                    .formatted(journal)));
   }
 
   /** All events of a row. If its serializer or adapter fails, the exception names the row. */
@@ -136,6 +153,6 @@ public final class EventEnvelopes {
 
   List<Object> adapted(Object payload, String manifest) {
     return CollectionConverters.asJava(
-        adapters.get(payload.getClass()).fromJournal(payload, manifest).events());
+        adapters().get(payload.getClass()).fromJournal(payload, manifest).events());
   }
 }

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.pekko;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
+
+/**
+ * The replays that an actor system's journals have been asked for, and have not ended. Thread-safe.
+ *
+ * <p>A restarted actor keeps its address, and Pekko's replayed events do not say for which
+ * incarnation they are. An actor applies whatever arrives once it has its snapshot. So a replay
+ * must be silent before the next incarnation of its actor gets that far.
+ *
+ * <p>Each incarnation first asks Pekko for a recovery permit. {@link RecoveryMailbox} sees that
+ * request, and {@linkplain #abandon abandons} the actor's replay before Pekko can grant the permit.
+ * All messages of the old replay are then ahead of the permit in the actor's mailbox, and the new
+ * incarnation does not apply them. This holds with any snapshot store, or with none.
+ *
+ * <p>Behind Pekko's {@code PersistencePluginProxy}, the permit comes from another actor system.
+ * Then the request for the snapshot takes its place, if Holdfast's snapshot store gets it.
+ */
+public final class OpenReplays implements Extension {
+  private static final AbstractExtensionId<OpenReplays> ID =
+      new AbstractExtensionId<>() {
+        @Override
+        public OpenReplays createExtension(ExtendedActorSystem system) {
+          return new OpenReplays();
+        }
+      };
+
+  private final Map<ActorRef, ReplayRequest> replays = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<Void>> probes = new ConcurrentHashMap<>();
+  private final AtomicLong lastProbe = new AtomicLong();
+
+  private OpenReplays() {}
+
+  public static OpenReplays of(ActorSystem system) {
+    return ID.get(system);
+  }
+
+  /** Fails the request if the actor may have mixed it up with an earlier one. */
+  ReplayRequest open(ReplayMessages message) {
+    ReplayRequest request = new ReplayRequest(message, this);
+    ReplayRequest earlier = replays.put(request.actor(), request);
+    if (earlier != null && earlier.persistenceId().equals(request.persistenceId())) {
+      earlier.abandon();
+      request.fail(
+          new IllegalStateException(
+              "actor '%s' has restarted during its recovery, and may have applied events of the earlier replay. Start it again. Behind a PersistencePluginProxy, share Holdfast's snapshot store, too"
+                  .formatted(request.persistenceId())));
+    }
+    return request;
+  }
+
+  /** After this call, the actor gets no further message of any replay that it has asked for. */
+  void abandon(ActorRef actor) {
+    ReplayRequest request = replays.get(actor);
+    if (request != null) {
+      request.abandon();
+    }
+  }
+
+  void remove(ReplayRequest request) {
+    replays.remove(request.actor(), request);
+  }
+
+  /**
+   * Completes when the actor has taken the messages that are in its mailbox; fails if it has
+   * stopped. Every actor answers {@link Identify} automatically, in the order of its mailbox.
+   *
+   * @param journal must pass the answer to {@link #onIdentity}
+   */
+  CompletableFuture<Void> probe(ActorRef actor, ActorRef journal) {
+    long id = lastProbe.incrementAndGet();
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    probes.put(id, answered);
+    answered.whenComplete((done, failure) -> probes.remove(id));
+    actor.tell(new Identify(id), journal);
+    return answered;
+  }
+
+  public void onIdentity(ActorIdentity answer) {
+    CompletableFuture<Void> answered =
+        answer.correlationId() instanceof Long id ? probes.get(id) : null;
+    if (answered == null) {
+      return;
+    }
+    if (answer.getActorRef().isPresent()) {
+      answered.complete(null);
+    } else {
+      answered.completeExceptionally(ReplayRequest.abandoned());
+    }
+  }
+}
