@@ -12,6 +12,7 @@ import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.workflows.ProgressLog.Saved;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -182,19 +183,56 @@ final class Positions implements PositionLog {
         .thenCompose(
             latest -> {
               if (latest.isEmpty()) {
-                return prepareWholeReplay(restart, marks).thenApply(done -> Optional.empty());
+                return prepareWholeReplay(restart, marks)
+                    .thenCompose(done -> restart.isFromStart() ? completedFuture(false) : hasPast())
+                    .thenCompose(hasPast -> beginAt(restart, marks, /* wakes= */ hasPast));
               }
               Map<SliceRange, FeedOffset> parts = new HashMap<>();
               latest.forEach(
                   (slices, saved) -> parts.put(slices, requireNonNull(offsets.get(saved))));
               FeedOffset position = FeedOffset.merge(parts);
+              boolean isRestored =
+                  latest.values().stream()
+                      .anyMatch(it -> !it.hasStoreIdOf(requireNonNull(offsets.get(it))));
               return goesBack(restart, position)
                   .thenCompose(
                       goesBack ->
                           goesBack
                               ? resumeAt(position, latest.values(), restart, marks)
-                              : completedFuture(Optional.empty()));
+                              : beginAt(restart, marks, /* wakes= */ isRestored));
             });
+  }
+
+  /**
+   * Whether the log or the wheel has deleted records, which going back in time does not bring back.
+   * A new manager has none, and need not read the whole store.
+   */
+  private CompletionStage<Boolean> hasPast() {
+    List<String> streams = new ArrayList<>(List.of(engine.log.streamId(), wheel.choresId()));
+    TimingWheel.RINGS.forEach(ring -> streams.addAll(wheel.streamIds(ring)));
+    AtomicBoolean hasDeleted = new AtomicBoolean();
+    return Loop.together(
+            streams,
+            id ->
+                wheel
+                    .store()
+                    .getStreamInfo(id)
+                    .thenApply(it -> hasDeleted.compareAndSet(false, it.firstVersion() > 1)))
+        .thenApply(done -> hasDeleted.get());
+  }
+
+  /**
+   * Begins at the restart's own offset.
+   *
+   * @param wakes whether a restore may have lost the entries of open messages from before it
+   */
+  private CompletionStage<Optional<Resumption>> beginAt(
+      Restart restart, FormerMarks.Marks marks, boolean wakes) {
+    if (!wakes) {
+      return completedFuture(Optional.empty());
+    }
+    return wakeAndResume(
+        new LostWork(engine, wheel, host, restart.slices()), restart.offset(), restart, marks);
   }
 
   private static boolean isPastBeginning(Optional<FeedOffset> found) {
@@ -234,7 +272,14 @@ final class Positions implements PositionLog {
         position);
     LostWork lost = new LostWork(engine, wheel, host, restart.slices());
     return lost.findInputs(saved)
-        .thenCompose(done -> lost.wakeProcesses(restart.offset(), marks))
+        .thenCompose(done -> wakeAndResume(lost, position, restart, marks));
+  }
+
+  private static CompletionStage<Optional<Resumption>> wakeAndResume(
+      LostWork lost, FeedOffset position, Restart restart, FormerMarks.Marks marks) {
+    FeedOffset beforeAllSteps =
+        restart.isFromStart() ? restart.offset() : FeedOffset.streamsFirst();
+    return lost.wakeProcesses(beforeAllSteps, marks)
         .thenCompose(done -> lost.replaysBefore(position))
         .thenApply(replays -> Optional.of(new Resumption(position, replays)));
   }

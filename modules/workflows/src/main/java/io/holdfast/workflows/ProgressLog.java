@@ -13,6 +13,7 @@ import io.holdfast.eventstore.subscription.PositionLog.Position;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
+import io.holdfast.feed.FeedOffset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -85,7 +86,16 @@ final class ProgressLog {
       String bookmark,
       long start,
       long passedMillis,
-      long savedMillis) {}
+      long savedMillis) {
+    /** Offsets begin with the id of their store, which a return to service replaces. */
+    boolean hasStoreIdOf(FeedOffset offset) {
+      return storeIdIn(bookmark).equals(storeIdIn(offset.toString()));
+    }
+
+    private static String storeIdIn(String offset) {
+      return offset.substring(0, offset.indexOf(':') + 1);
+    }
+  }
 
   private final EventStore store;
   private final String streamId;
@@ -93,6 +103,10 @@ final class ProgressLog {
   ProgressLog(String name, EventStore store) {
     this.store = store;
     this.streamId = name + SUFFIX;
+  }
+
+  String streamId() {
+    return streamId;
   }
 
   CompletionStage<Void> add(List<Offer> offers) {
