@@ -17,6 +17,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.test.Patience;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -44,6 +45,12 @@ public record Application(ActorSystem<Void> system, EventStore store) implements
 
   /** The given configuration says where Cassandra is, and may replace other settings. */
   public static Application start(Config cassandra, String keyspace, int partitionSize) {
+    return start(cassandra, keyspace, partitionSize, InstantSource.system());
+  }
+
+  /** The clock is that of all stores of the node. */
+  public static Application start(
+      Config cassandra, String keyspace, int partitionSize, InstantSource clock) {
     ActorSystem<Void> system =
         Adapter.toTyped(
             org.apache.pekko.actor.ActorSystem.create(
@@ -98,6 +105,7 @@ public record Application(ActorSystem<Void> system, EventStore store) implements
     return new Application(
         system,
         EventStore.builder(system)
+            .clock(clock)
             .serializer(JsonEventSerializer.lossless().register("Total", Total.class).build())
             .start());
   }

@@ -11,6 +11,10 @@ import io.holdfast.cli.keyspace.AllReplicas;
 import io.holdfast.cli.keyspace.RestorePreparation;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.testkit.CassandraExtension;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,11 +80,18 @@ class PrepareRestoreTest {
     assertThat(ids()).containsEntry("subject_keys", ids.remove("subject_keys"));
     assertThat(ids()).containsEntry("store_lock", ids.remove("store_lock"));
     assertThat(ids().values()).doesNotContainAnyElementsOf(ids.values());
+    assertThat(execute("SELECT value FROM %s.settings"))
+        .as("the tables that had rows before the interruption")
+        .extracting(row -> row.getString(0))
+        .containsExactly("events,settings,streams,writers");
+    ids.remove("settings");
     for (String table : ids.keySet()) {
       assertThat(execute("SELECT * FROM %s." + table)).as(table).isEmpty();
     }
     assertThat(execute("SELECT * FROM %s.subject_keys")).hasSize(1);
-    assertThat(tool.run("schema", "diff").out()).doesNotContain("truncated", "refused");
+    assertThat(tool.run("schema", "diff").out())
+        .contains("load the backup")
+        .doesNotContain("truncated");
   }
 
   @Test
@@ -105,6 +116,17 @@ class PrepareRestoreTest {
     Tool.Result prepared = tool.run("prepare-restore", "--yes");
     assertThat(prepared.code()).as(prepared.err()).isEqualTo(ExitCode.FINE);
     assertThat(execute("SELECT * FROM %s.events")).isEmpty();
+    assertThat(tool.run("unlock", "--yes").out()).contains("is unlocked");
+  }
+
+  @Test
+  void theManualListsTheTablesToLoad() throws IOException {
+    List<String> loaded = new ArrayList<>(RestorePreparation.tables());
+    loaded.removeAll(List.of("event_copies", "stream_snapshots", "nodes"));
+    String page = Files.readString(Path.of("../../docs/operations/recovery.md"));
+
+    assertThat(page.substring(page.indexOf("3. **Load**"), page.indexOf("4. **Repair")))
+        .contains(loaded.stream().map("`%s`"::formatted).toList());
   }
 
   private void setSchemaVersion(int version) {

@@ -90,6 +90,7 @@ class RestoreInPlaceTest {
     assertThat(prepared.code()).as(prepared.err()).isEqualTo(ExitCode.FINE);
     load(PREPARED, backup);
     assertThat(tool.run("verify").out()).contains("nothing found");
+    assertThat(tool.run("unlock", "--yes").code()).isEqualTo(ExitCode.FINE);
     try (Application application = start(PREPARED)) {
       for (String stream : STREAMS) {
         assertThat(get(application.store().readStream(stream)).events()).as(stream).hasSize(3);

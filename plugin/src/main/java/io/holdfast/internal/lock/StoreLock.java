@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps all nodes out while a command such as {@code prepare-restore} works. The command calls
- * {@link #lock}, and at its end {@link #unlock}. If it dies in between, an operator runs it again,
- * or runs {@code holdfast unlock}, which calls {@link #withdraw}. {@link NodeAdmission} is the
- * nodes' side. Methods block. Each may be repeated after a failure.
+ * {@link #lock}, and at its end {@link #pass}. If it dies in between, an operator runs it again, or
+ * runs {@code holdfast unlock}, which calls {@link #withdraw}. {@link NodeAdmission} is the nodes'
+ * side. Methods block. Each may be repeated after a failure.
  *
  * <p>The lock also has a <em>minimum version</em>, which keeps only older builds out. {@code schema
  * migrate} raises it with {@link #requireSchemaVersion}.
@@ -40,26 +41,31 @@ public record StoreLock(Storage storage, String keyspace) {
 
   /**
    * Locks the store. Afterwards no node starts, and those that have started acknowledge nothing
-   * that they write from now on. A command takes the lock over from an earlier run of itself.
+   * that they write from now on. A command takes the lock over from an earlier run of itself. In
+   * the middle of a restore, it only gets a new generation, and the holder stays.
    *
    * @param generation a new, random id
-   * @return whether an earlier run held the lock
+   * @return the state before
    * @throws IllegalArgumentException if another command holds the lock
    */
-  public boolean lock(String command, UUID generation) {
+  public LockState lock(String command, UUID generation) {
     LockState before =
         change(
             found -> {
-              if (found.holder() != null && !command.equals(found.holder())) {
-                throw new IllegalArgumentException(
-                    "Keyspace '%s' is locked by `holdfast %s`. %s."
-                        .formatted(keyspace, found.holder(), LockState.REMEDY));
+              if (!found.admits(command)) {
+                throw refusal(found);
               }
+              String holder = Objects.requireNonNullElse(found.holder(), command);
               // No minimum version: all nodes are shut out, and a restore may bring an older one.
-              return new LockState(generation, command, /* minSchemaVersion= */ 0);
+              return new LockState(generation, holder, /* minSchemaVersion= */ 0);
             });
     stopWriters();
-    return before.holder() != null;
+    return before;
+  }
+
+  private IllegalArgumentException refusal(LockState found) {
+    return new IllegalArgumentException(
+        "Nothing was changed, since keyspace '%s' %s.".formatted(keyspace, found.describe()));
   }
 
   /** Repeats the notices of {@link #lock}, for inboxes that were emptied since. */
@@ -68,14 +74,16 @@ public record StoreLock(Storage storage, String keyspace) {
   }
 
   /**
-   * Lets nodes start again, unless another run of the command has taken the lock over. The stopped
-   * writers stay registered, because a later restore empties their inboxes.
+   * Gives the lock another holder, unless another run has taken it over. The stopped writers stay
+   * registered, because a later restore empties their inboxes.
+   *
+   * @param holder null lets nodes start again
    */
-  public void unlock(UUID generation) {
+  public void pass(UUID generation, @Nullable String holder) {
     change(
         found ->
             Objects.equals(found.generation(), generation)
-                ? new LockState(generation, /* holder= */ null, found.minSchemaVersion())
+                ? new LockState(generation, holder, found.minSchemaVersion())
                 : found);
   }
 
@@ -85,12 +93,16 @@ public record StoreLock(Storage storage, String keyspace) {
    *
    * @param schemaVersion as a read has shown it, which may be outdated; 0 if it has shown none
    * @return whether there was anything to end
-   * @throws IllegalArgumentException if the version is needed, and is not confirmed
+   * @throws IllegalArgumentException in the middle of a cut, or if the version is needed, and is
+   *     not confirmed
    */
   public boolean withdraw(int schemaVersion) {
     LockState before =
         change(
             found -> {
+              if (found.isCutting()) {
+                throw refusal(found);
+              }
               int min = Math.min(found.minSchemaVersion(), schemaVersion);
               if (min < found.minSchemaVersion() && !storage.confirmSchemaVersion(min)) {
                 throw new IllegalArgumentException(

@@ -31,7 +31,7 @@ public final class ToolSystems {
   private ToolSystems() {}
 
   public static ActorSystem startReadOnly(Config given) {
-    return start(given, Optional.of(new ReadOnlyUse()));
+    return start(given, List.of(new ReadOnlyUse()));
   }
 
   /**
@@ -66,10 +66,13 @@ public final class ToolSystems {
     return reading;
   }
 
-  public static ActorSystem start(Config given, Optional<Setup> use) {
+  public static ActorSystem start(Config given, List<Setup> uses) {
     Config config = settings(given, ConfigFactory.defaultReference());
     ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config));
-    return ActorSystem.create("holdfast-cli", use.map(setup::and).orElse(setup));
+    for (Setup use : uses) {
+      setup = setup.and(use);
+    }
+    return ActorSystem.create("holdfast-cli", setup);
   }
 
   private static Config settings(Config given, Config reference) {

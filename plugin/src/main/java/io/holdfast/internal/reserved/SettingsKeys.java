@@ -12,6 +12,12 @@ public final class SettingsKeys {
   /** The time to which the tool has brought a loaded backup, and how far that has got. */
   public static final String RETURN_TO_SERVICE = "return-to-service";
 
+  /** The tables that had rows before they were emptied for a restore. */
+  public static final String EMPTIED_TABLES = "emptied-tables";
+
+  /** The number of events that the last cut has removed, and the files that have them. */
+  public static final String REMOVED_EVENTS = "removed-events";
+
   /** Followed by a store's id: when a return to service replaced it. */
   public static final String FORMER_ID = "former-id-";
 

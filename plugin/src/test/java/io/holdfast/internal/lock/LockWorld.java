@@ -6,10 +6,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.lock.StoreLock.Registration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -30,7 +32,9 @@ final class LockWorld {
   enum Command {
     SWITCH,
     RESTORE,
-    MIGRATE
+    MIGRATE,
+    /** The commands of a restore, with one that the operator runs in between. */
+    RETURN
   }
 
   enum Write {
@@ -51,7 +55,10 @@ final class LockWorld {
     OVERLOOKS_OTHER_QUORUMS,
     NEVER_UNLOCKS,
     TAKES_AN_UNKNOWN_VERSION_FOR_ZERO,
-    OVERLOOKS_A_PENDING_RAISE
+    OVERLOOKS_A_PENDING_RAISE,
+    PREPARATION_UNLOCKS,
+    ANOTHER_COMMAND_BECOMES_THE_HOLDER,
+    HIDES_THE_CUT
   }
 
   /** Decides how a run goes on. */
@@ -83,6 +90,7 @@ final class LockWorld {
 
   private boolean hasTables = true;
   private boolean isExclusive;
+  private boolean isHalfCut;
   private int schemaVersion = OLD_VERSION;
 
   /** Whether Cassandra may still complete the write that raises the version. */
@@ -105,7 +113,11 @@ final class LockWorld {
     try {
       runCommand();
     } catch (CancellationException died) {
-      if (hasTables && choose("withdraw", 2) == 0) {
+      if (command == Command.RETURN) {
+        if (choose("withdraw", 2) == 1 || !tryToWithdraw()) {
+          runCommand();
+        }
+      } else if (hasTables && choose("withdraw", 2) == 0) {
         isExclusive = false;
         seen("withdraws");
         withdraw(command == Command.MIGRATE && seen(choose("lags", 2)) == 1 ? 0 : schemaVersion);
@@ -137,6 +149,10 @@ final class LockWorld {
       pause();
       return;
     }
+    if (command == Command.RETURN) {
+      restore(lock);
+      return;
+    }
     UUID generation = newId();
     lock.lock("command", generation);
     isExclusive = true;
@@ -153,7 +169,47 @@ final class LockWorld {
     pause();
     isExclusive = false;
     if (bug != Bug.NEVER_UNLOCKS) {
-      lock.unlock(generation);
+      lock.pass(generation, null);
+    }
+  }
+
+  /** After a death, the operator begins anew. */
+  private void restore(StoreLock lock) {
+    UUID preparing = newId();
+    lock.lock(LockState.PREPARE, preparing);
+    isExclusive = true;
+    isHalfCut = false;
+    lock.pass(preparing, bug == Bug.PREPARATION_UNLOCKS ? null : LockState.RETURN);
+
+    UUID repairing = newId();
+    LockState before = lock.lock("repair", repairing);
+    if (!before.awaitsReturn() || !state.awaitsReturn()) {
+      lock.pass(repairing, null);
+    }
+
+    UUID returning = newId();
+    lock.lock(LockState.RETURN, returning);
+    if (bug != Bug.HIDES_THE_CUT) {
+      lock.pass(returning, LockState.cutAt(Instant.EPOCH));
+    }
+    isHalfCut = true;
+    settings++;
+    pause();
+    isHalfCut = false;
+    lock.pass(returning, LockState.RETURN);
+    isExclusive = false;
+    lock.pass(returning, null);
+  }
+
+  /** An operator may give up a restore, but not in the middle of its cut. */
+  private boolean tryToWithdraw() {
+    isExclusive = isHalfCut;
+    seen("withdraws");
+    try {
+      new StoreLock(new CommandStorage(), "shop").withdraw(schemaVersion);
+      return true;
+    } catch (IllegalArgumentException refused) {
+      return false;
     }
   }
 
@@ -180,7 +236,7 @@ final class LockWorld {
             List.of(question, seenByCommand, seenByNode, state, registrations, notices, violations)
                 + "/"
                 + List.of(inFlight.size(), ids, settings, hasTables, isExclusive, mayDie, mayFail)
-                + List.of(schemaVersion, isRaising));
+                + List.of(schemaVersion, isRaising, isHalfCut));
   }
 
   private <T> T seen(T answer) {
@@ -248,6 +304,11 @@ final class LockWorld {
           bug == Bug.KEEPS_THE_GENERATION && next.holder() == null
               ? new LockState(null, null, next.minSchemaVersion())
               : next;
+      if (bug == Bug.ANOTHER_COMMAND_BECOMES_THE_HOLDER
+          && expected.awaitsReturn()
+          && !Objects.equals(expected.generation(), next.generation())) {
+        state = new LockState(next.generation(), "repair", next.minSchemaVersion());
+      }
       return true;
     }
 

@@ -7,6 +7,7 @@ import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.LockHolder;
+import io.holdfast.internal.cassandra.ReadOnlyUse;
 import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
 import io.holdfast.internal.fence.SettledReads;
@@ -21,10 +22,13 @@ import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import io.holdfast.internal.subscriptionstore.CassandraSubscriptions;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.setup.Setup;
 
 /**
  * An actor system with the parts of a node that read settled events and change subscriptions, for
@@ -56,6 +60,7 @@ public final class LocalNode implements AutoCloseable {
    *     stores settings for all others
    */
   public static LocalNode start(KeyspaceReader keyspace) {
+    Optional<UUID> lock = keyspace.usableLock();
     if (!keyspace.isInUse()) {
       throw new IllegalArgumentException(
           "Keyspace '%s' is not in use yet: start a node of this version first."
@@ -64,13 +69,14 @@ public final class LocalNode implements AutoCloseable {
     Config withoutCreation =
         ConfigFactory.parseMap(Map.of(keyspace.store() + ".cassandra.schema.create", "off"));
     return new LocalNode(
-        startSystem(withoutCreation.withFallback(keyspace.config()), keyspace.heldLock()),
-        new Reads(keyspace));
+        startSystem(withoutCreation.withFallback(keyspace.config()), lock), new Reads(keyspace));
   }
 
   /** Starts one whose connection writes nothing, not even its row in {@code nodes}. */
   public static LocalNode startReadOnly(KeyspaceReader keyspace) {
-    return new LocalNode(ToolSystems.startReadOnly(keyspace.config()), new Reads(keyspace));
+    return new LocalNode(
+        startSystem(keyspace.config(), keyspace.usableLock(), new ReadOnlyUse()),
+        new Reads(keyspace));
   }
 
   /** Creates the keyspace and its tables, and stores its settings, as the first node does. */
@@ -83,8 +89,11 @@ public final class LocalNode implements AutoCloseable {
     }
   }
 
-  private static ActorSystem startSystem(Config given, Optional<UUID> heldLock) {
-    return ToolSystems.start(given, heldLock.map(LockHolder::new));
+  /** Starts an actor system, which may use a keyspace whose lock has this generation. */
+  public static ActorSystem startSystem(Config given, Optional<UUID> lock, Setup... uses) {
+    List<Setup> all = new ArrayList<>(List.of(uses));
+    lock.map(LockHolder::new).ifPresent(all::add);
+    return ToolSystems.start(given, all);
   }
 
   /** Waits, so that the next command does not take this node for a running one. */

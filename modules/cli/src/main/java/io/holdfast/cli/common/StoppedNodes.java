@@ -5,15 +5,17 @@ import io.holdfast.cli.keyspace.AllReplicas;
 import io.holdfast.cli.keyspace.ExclusiveUse;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.lock.LockState;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
  * Gives a command exclusive use of the store. The command is refused while a node is known to run,
  * and the store lock keeps out the nodes that cannot be seen. Closing unlocks the store, unless the
- * changes of this run or of an interrupted one are unfinished.
+ * changes of this run or of an interrupted one are unfinished, or a restore goes on.
  *
  * <p>A command goes through these states:
  *
@@ -23,19 +25,21 @@ import java.util.function.Consumer;
  *   <li>After {@link #beginChanges}, the store is <em>half changed</em>, for example with some
  *       tables dropped. If the command fails now, the lock stays. Its next run takes the lock over,
  *       and begins in this state.
- *   <li>After {@link #finish}, {@link #close} unlocks the store.
+ *   <li>After {@link #finish}, {@link #close} unlocks the store. In the middle of a restore, only
+ *       {@link #finishRestore} has that effect.
  * </ol>
  */
 public final class StoppedNodes implements AutoCloseable {
   private final ExclusiveUse store;
-  private final String command;
   private final Consumer<String> tell;
   private final UUID generation = UUID.randomUUID();
+  private String holder;
   private boolean isHalfChanged;
+  private boolean isRestoring;
 
   private StoppedNodes(ExclusiveUse store, String command, Consumer<String> tell) {
     this.store = store;
-    this.command = command;
+    this.holder = command;
     this.tell = tell;
   }
 
@@ -80,7 +84,10 @@ public final class StoppedNodes implements AutoCloseable {
     require(store, otherwise);
     StoppedNodes stopped = new StoppedNodes(store, command, tell);
     try {
-      stopped.isHalfChanged = store.lock(command, stopped.generation);
+      LockState before = store.lock(command, stopped.generation);
+      stopped.holder = Objects.requireNonNullElse(before.holder(), command);
+      stopped.isHalfChanged = before.holder() != null;
+      stopped.isRestoring = before.awaitsReturn() || before.isCutting();
     } catch (StorageException e) {
       stopped.tellOfLock("may be");
       throw e;
@@ -98,19 +105,24 @@ public final class StoppedNodes implements AutoCloseable {
       AllReplicas replicas,
       String command,
       Runnable confirm,
-      Runnable changes,
+      Consumer<StoppedNodes> changes,
       Consumer<String> tell) {
     require(ExclusiveUse.of(replicas), "");
     confirm.run();
     // The keyspace may have been migrated before the answer came, so it is inspected again.
     try (StoppedNodes stopped = lock(ExclusiveUse.of(replicas), command, "", tell)) {
-      stopped.run(changes);
+      stopped.run(() -> changes.accept(stopped));
     }
   }
 
   /** Identifies this use of the lock. The command's own nodes need it to start. */
   public UUID generation() {
     return generation;
+  }
+
+  /** Whether the store is in the middle of a restore, or of a return to service. */
+  public boolean isRestoring() {
+    return isRestoring;
   }
 
   /** From here to {@link #finish}, a failure leaves the store locked. */
@@ -123,6 +135,19 @@ public final class StoppedNodes implements AutoCloseable {
     isHalfChanged = false;
   }
 
+  /** Records that the store may be used again, even if it was being restored. */
+  public void finishRestore() {
+    finish();
+    isRestoring = false;
+  }
+
+  /** Stores the next step of a restore as the holder; see {@link LockState}. */
+  public void awaitStep(String step) {
+    store.pass(generation, step);
+    holder = step;
+    isRestoring = true;
+  }
+
   /** Makes all changes of the command. */
   public void run(Runnable changes) {
     beginChanges();
@@ -132,12 +157,12 @@ public final class StoppedNodes implements AutoCloseable {
 
   @Override
   public void close() {
-    if (isHalfChanged) {
+    if (isHalfChanged || isRestoring) {
       tellOfLock("stays");
       return;
     }
     try {
-      store.unlock(generation);
+      store.pass(generation, /* holder= */ null);
     } catch (StorageException e) {
       tellOfLock("may be");
       throw e;
@@ -146,7 +171,7 @@ public final class StoppedNodes implements AutoCloseable {
 
   private void tellOfLock(String verb) {
     tell.accept(
-        "The store %s locked, so that no node starts. Run `holdfast %s` again, or withdraw it with `holdfast unlock`."
-            .formatted(verb, command));
+        "The store %s locked, so that no node starts. %s."
+            .formatted(verb, LockState.remedy(holder)));
   }
 }

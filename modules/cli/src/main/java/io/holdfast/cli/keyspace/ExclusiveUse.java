@@ -20,6 +20,7 @@ import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.DriverCheck;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.lock.LockState;
 import io.holdfast.internal.lock.StoreLock;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the running nodes of a store, and keeps nodes out with its {@link StoreLock}. Methods
@@ -183,13 +185,13 @@ public final class ExclusiveUse {
     return requests.has(table) ? requests.run(all) : List.of();
   }
 
-  /**
-   * Locks the store; see {@link StoreLock#lock}.
-   *
-   * @return whether an earlier run of the command held the lock; false does not mean a failure
-   */
-  public boolean lock(String command, UUID generation) {
-    return hasLockTable() && lock.lock(command, generation);
+  LockState state() {
+    return requests.readLock();
+  }
+
+  /** Locks the store, and returns the state before; see {@link StoreLock#lock}. */
+  public LockState lock(String command, UUID generation) {
+    return hasLockTable() ? lock.lock(command, generation) : LockState.NEVER_LOCKED;
   }
 
   /** Tells all registered writers again to stop; see {@link StoreLock#stopWriters}. */
@@ -197,9 +199,15 @@ public final class ExclusiveUse {
     ifLockExists(lock::stopWriters);
   }
 
-  /** Lets nodes start again, unless another run of the command has taken the lock over. */
-  public void unlock(UUID generation) {
-    ifLockExists(() -> lock.unlock(generation));
+  /** See {@link StoreLock#pass}. */
+  public void pass(UUID generation, @Nullable String holder) {
+    ifLockExists(
+        () -> {
+          if (holder != null && state().generation() == null) {
+            var unused = lock.lock(holder, generation); // The command has just created the table.
+          }
+          lock.pass(generation, holder);
+        });
   }
 
   /** Shuts out the nodes that do not support this build's schema version. */

@@ -49,6 +49,7 @@ import io.holdfast.internal.fence.PartDecisions;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.fence.TailReads;
+import io.holdfast.internal.lock.LockState;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.writerlog.LogBegin;
@@ -149,9 +150,22 @@ public final class KeyspaceReader implements AutoCloseable {
     heldLock = generation;
   }
 
-  /** The generation of the store's lock, if the command holds it. */
-  public Optional<UUID> heldLock() {
-    return Optional.ofNullable(heldLock);
+  /**
+   * The generation of the store's lock, if the command holds it, or if a loaded backup waits for
+   * its return to service. Blocks.
+   *
+   * @throws IllegalArgumentException if the backup is not loaded yet
+   */
+  public Optional<UUID> usableLock() {
+    if (heldLock != null) {
+      return Optional.of(heldLock);
+    }
+    LockState lock = ExclusiveUse.of(this).state();
+    if (lock.awaitsReturn() && !settings().containsKey(Schema.SCHEMA_VERSION)) {
+      throw new IllegalArgumentException(
+          "Keyspace '%s' is prepared for a restore: load the backup first.".formatted(keyspace()));
+    }
+    return lock.awaitsReturn() ? Optional.ofNullable(lock.generation()) : Optional.empty();
   }
 
   public String keyspace() {

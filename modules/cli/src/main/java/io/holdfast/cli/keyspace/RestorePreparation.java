@@ -6,17 +6,26 @@ import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.events.RevocationsTable;
+import io.holdfast.internal.cassandra.log.EventCopiesTable;
+import io.holdfast.internal.cassandra.log.UnloggedBatchesTable;
+import io.holdfast.internal.cassandra.schema.NodesTable;
 import io.holdfast.internal.cassandra.schema.RestoreCheck;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import io.holdfast.internal.cassandra.schema.StoredSettings;
+import io.holdfast.internal.cassandra.snapshots.StreamSnapshotsTable;
 import io.holdfast.internal.cassandra.states.SubjectKeysTable;
+import io.holdfast.internal.cassandra.subscriptions.ParkedEventsTable;
 import io.holdfast.internal.cassandra.table.TableDefinition;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.reserved.SettingsKeys;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -34,11 +43,27 @@ import java.util.stream.Stream;
  *
  * <p>The statements that create the tables are stored in the table {@link RestoreCheck#PLAN} before
  * the first table is dropped. A later run takes them from there, and no node starts while that
- * table exists.
+ * table exists. It also has the names of the tables that had rows. They go to the new table {@code
+ * settings}, so that a table that was not loaded can be noticed.
  */
 public final class RestorePreparation {
   private static final List<TableDefinition> KEPT =
       List.of(SubjectKeysTable.DEFINITION, StoreLockTable.DEFINITION);
+
+  /** The rows of the plan's table. */
+  private static final int STATEMENTS = 0;
+
+  private static final int TABLES_WITH_ROWS = 1;
+
+  /** Tables that a restore leaves out, or whose rows come and go, and are not needed afterwards. */
+  private static final List<TableDefinition> MAY_STAY_EMPTY =
+      List.of(
+          EventCopiesTable.DEFINITION,
+          StreamSnapshotsTable.DEFINITION,
+          NodesTable.DEFINITION,
+          RevocationsTable.DEFINITION,
+          UnloggedBatchesTable.DEFINITION,
+          ParkedEventsTable.DEFINITION);
 
   private final AllReplicas replicas;
   private final String keyspace;
@@ -101,6 +126,13 @@ public final class RestorePreparation {
     return tables;
   }
 
+  /** The emptied tables whose rows a restore must bring back. */
+  public static List<String> neededTables() {
+    List<String> needed = new ArrayList<>(tables());
+    MAY_STAY_EMPTY.forEach(table -> needed.remove(table.name()));
+    return needed;
+  }
+
   /**
    * Blocks until all tables are replaced. After a failure, run it again.
    *
@@ -112,6 +144,8 @@ public final class RestorePreparation {
     dropTables(progress);
     progress.accept("Creating the tables");
     createTables(plan);
+    String hadRows = String.join(",", stored(TABLES_WITH_ROWS));
+    replicas.execute(SettingsTable.insert(keyspace, SettingsKeys.EMPTIED_TABLES, hadRows));
     replicas.changeSchema("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, PLAN));
   }
 
@@ -144,15 +178,44 @@ public final class RestorePreparation {
    */
   private List<String> storedOrNewPlan() {
     Set<String> names = replicas.names();
-    if (names.contains(PLAN)) {
-      List<Row> stored = replicas.execute("SELECT statements FROM %s.%s".formatted(keyspace, PLAN));
-      if (!stored.isEmpty()) {
-        return requireNonNull(stored.get(0).getList(0, String.class), "statements");
-      }
+    List<String> stored = names.contains(PLAN) ? stored(STATEMENTS) : List.of();
+    if (!stored.isEmpty()) {
+      return stored;
     }
     List<String> plan = newPlan(names);
-    storePlan(plan);
+    List<String> withRows = tablesWithRows(names);
+    replicas.changeSchema(
+        "CREATE TABLE IF NOT EXISTS %s.%s (id int PRIMARY KEY, statements frozen<list<text>>)"
+            .formatted(keyspace, PLAN));
+    store(TABLES_WITH_ROWS, withRows);
+    store(STATEMENTS, plan);
     return plan;
+  }
+
+  /** If a restore begins anew, those that had rows before its first attempt count, too. */
+  private List<String> tablesWithRows(Set<String> names) {
+    Set<String> found = new TreeSet<>();
+    for (String table : neededTables().stream().filter(names::contains).toList()) {
+      try {
+        if (!replicas.execute("SELECT * FROM %s.%s LIMIT 1".formatted(keyspace, table)).isEmpty()) {
+          found.add(table);
+        }
+        if (table.equals(SettingsTable.DEFINITION.name())) {
+          found.addAll(
+              emptiedTablesIn(
+                  StoredSettings.of(replicas.execute(SettingsTable.selectAll(keyspace)))
+                      .getOrDefault(SettingsKeys.EMPTIED_TABLES, "")));
+        }
+      } catch (StorageException | IllegalArgumentException unreadable) {
+        found.add(table); // A damaged table is a reason for a restore, and must not prevent it.
+      }
+    }
+    return List.copyOf(found);
+  }
+
+  /** Parses the row {@link SettingsKeys#EMPTIED_TABLES}. */
+  public static List<String> emptiedTablesIn(String value) {
+    return value.isEmpty() ? List.of() : List.of(value.split(",", -1));
   }
 
   /** An existing table is created as it is now, and a missing one as this build defines it. */
@@ -170,12 +233,18 @@ public final class RestorePreparation {
     return plan;
   }
 
-  private void storePlan(List<String> plan) {
-    replicas.changeSchema(
-        "CREATE TABLE IF NOT EXISTS %s.%s (id int PRIMARY KEY, statements frozen<list<text>>)"
-            .formatted(keyspace, PLAN));
+  private void store(int id, List<String> values) {
     replicas.execute(
-        "INSERT INTO %s.%s (id, statements) VALUES (0, ?)".formatted(keyspace, PLAN), plan);
+        "INSERT INTO %s.%s (id, statements) VALUES (?, ?)".formatted(keyspace, PLAN), id, values);
+  }
+
+  /** Empty if the row is missing. */
+  private List<String> stored(int id) {
+    List<Row> rows =
+        replicas.execute("SELECT statements FROM %s.%s WHERE id = ?".formatted(keyspace, PLAN), id);
+    return rows.isEmpty()
+        ? List.of()
+        : requireNonNull(rows.get(0).getList(0, String.class), "statements");
   }
 
   /**

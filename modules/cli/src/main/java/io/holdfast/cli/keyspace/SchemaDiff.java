@@ -23,6 +23,7 @@ import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.DriverCheck;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.table.TableDefinition;
+import io.holdfast.internal.lock.LockState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -172,7 +173,7 @@ public final class SchemaDiff {
       compareWithLatestVersion(live);
     }
     if (live.has(StoreLockTable.DEFINITION)) {
-      checkStoreLock();
+      checkStoreLock(live);
     }
     if (check.refusals().isEmpty()
         && differences.stream()
@@ -182,11 +183,18 @@ public final class SchemaDiff {
     addFindings(check);
   }
 
-  /** Reports if the store's lock would refuse the start of an ordinary node, which holds none. */
-  private void checkStoreLock() {
-    await(StoreLockTable.readAtStart(new SetupRequests(session, settings), settings.keyspace()))
-        .refusalOfStart(settings.keyspace(), Schema.VERSION, /* held= */ null)
-        .ifPresent(refusal -> add(Kind.REFUSED, refusal));
+  /**
+   * Reports if the store's lock would refuse the start of an ordinary node, which holds none. A
+   * loaded backup may need a migration before it can return to service, so it only gets a warning.
+   */
+  private void checkStoreLock(Live live) {
+    LockState lock =
+        await(
+            StoreLockTable.readAtStart(new SetupRequests(session, settings), settings.keyspace()));
+    boolean isLoaded =
+        lock.awaitsReturn() && live.storedValues().containsKey(Schema.SCHEMA_VERSION);
+    lock.refusalOfStart(settings.keyspace(), Schema.VERSION, /* held= */ null)
+        .ifPresent(refusal -> add(isLoaded ? Kind.WARNING : Kind.REFUSED, refusal));
   }
 
   private void addFindings(SchemaCheck check) {

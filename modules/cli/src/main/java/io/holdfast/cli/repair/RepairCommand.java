@@ -12,6 +12,7 @@ import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.keyspace.ExclusiveUse;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.cli.repair.Planner.Plan;
+import io.holdfast.cli.restore.EmptyTables;
 import io.holdfast.cli.verify.Report;
 import io.holdfast.cli.verify.VerifyOptions;
 import java.nio.file.Path;
@@ -113,6 +114,7 @@ public final class RepairCommand extends KeyspaceCommand {
       tell(
           "No node starts until this command has ended. If you interrupt it, run it again, or run `holdfast unlock`.");
       if (restored) {
+        EmptyTables.of(new Reads(keyspace)).describe(this::tell);
         safeguards(new Reads(keyspace)).requireTransactions();
       }
       // A failure between beginChanges and finish leaves the half-changed store locked.
@@ -120,7 +122,11 @@ public final class RepairCommand extends KeyspaceCommand {
       if (!giveUpEvents.isEmpty()) {
         ExclusiveUse.acceptLoss(keyspace, consent.events());
       }
-      locked.finish();
+      if (restored) {
+        locked.finishRestore();
+      } else {
+        locked.finish();
+      }
       return exitCode;
     }
   }

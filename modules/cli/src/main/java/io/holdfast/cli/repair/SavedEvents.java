@@ -27,20 +27,23 @@ public final class SavedEvents {
   private SavedEvents() {}
 
   static Path save(Reads reads, List<StoredEvent> events, Path folder) {
-    return save(folder, file -> events.forEach(event -> file.accept(read(reads, event))));
+    return save(
+        folder,
+        "deleted-events-",
+        file -> events.forEach(event -> file.accept(read(reads, event))));
   }
 
   /**
    * Writes events to a new file that only its owner can read, and syncs it.
    *
+   * @param prefix of the file's name
    * @param events passes each event to its argument
    * @throws IllegalArgumentException if the file cannot be written
    */
-  public static Path save(Path folder, Consumer<Consumer<EventRow>> events) {
+  public static Path save(Path folder, String prefix, Consumer<Consumer<EventRow>> events) {
     EventLines lines = new EventLines();
     try {
-      Path file =
-          Files.createTempFile(Files.createDirectories(folder), "deleted-events-", ".jsonl");
+      Path file = Files.createTempFile(Files.createDirectories(folder), prefix, ".jsonl");
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
           Writer out = Channels.newWriter(channel, StandardCharsets.UTF_8)) {
         events.accept(row -> write(EventLines.forImport(lines.write(row), row), out));

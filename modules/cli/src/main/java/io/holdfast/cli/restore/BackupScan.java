@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -86,7 +87,17 @@ final class BackupScan {
     scanTables();
     logs.readTimes(runner);
     runner.run(logs.entries(this::checkEntries));
-    List<StreamCut> cuts = CutRule.apply(readSuspects(), timeline.cut());
+    LongStepBack longStep = new LongStepBack(reads, runner);
+    Set<String> managers = new HashSet<>();
+    List<StreamCut> cuts = new ArrayList<>();
+    for (StreamCut cut : CutRule.apply(readSuspects(), timeline.cut())) {
+      Optional<String> manager = longStep.managerWithoutPosition(cut);
+      manager.ifPresent(managers::add);
+      cuts.addAll(
+          manager.isEmpty()
+              ? List.of(cut)
+              : CutRule.apply(List.of(cut.found().withoutLateAge()), timeline.cut()));
+    }
 
     List<String> doubts = new ArrayList<>();
     clocks.forEach(clock -> clock.doubt(timeline).ifPresent(doubts::add));
@@ -110,7 +121,14 @@ final class BackupScan {
                 .voids(it.firstSequenceNr(), it.lastSequenceNr(), it.epoch()));
     Set<UUID> unlisted = logs.writers();
     clocks.forEach(clock -> unlisted.remove(clock.id()));
-    return new CutPlan(cuts, voids, unlisted, isKnownCommitLater(), losses, doubts);
+    return new CutPlan(
+        cuts,
+        voids,
+        unlisted,
+        longStep.findOwedInputs(managers, byId),
+        isKnownCommitLater(),
+        losses,
+        doubts);
   }
 
   private void scanTables() {

@@ -5,21 +5,20 @@ import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.WritingNode;
-import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.cli.repair.RestoredRepair;
 import io.holdfast.cli.repair.SavedEvents;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
-import io.holdfast.internal.cassandra.events.EventRows;
-import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.reserved.SettingsKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -38,29 +37,36 @@ record CutChanges(Reads reads, PassRunner runner, LoadedTables tables, CutPlan p
   /** The entry of an unlisted writer is made this old, so that it does not seem to be running. */
   private static final Duration WRITER_AGE = Duration.ofHours(1);
 
-  /** Saves the events that go in one file. Empty if there are none. */
-  Optional<Path> save(Path folder) {
+  /**
+   * Saves the events that go, if any. Those of persistent actors cannot be imported, and get a
+   * second file.
+   */
+  List<Path> save(Path folder) {
     if (plan.removedEvents() == 0) {
-      return Optional.empty();
+      return List.of();
     }
-    return Optional.of(
-        SavedEvents.save(folder, file -> plan.streams().forEach(cut -> save(cut, file))));
-  }
-
-  private void save(StreamCut cut, Consumer<EventRow> file) {
-    long from = cut.removed().stream().mapToLong(FoundStream.Batch::first).min().orElse(0);
-    for (long partition : partitionsToClear(cut)) {
-      reads.forEachPage(
-          new Cql(reads)
-              .scan(EventsTable.SCAN_PARTITION.cql(), cut.id(), partition, from, Long.MAX_VALUE),
-          page ->
-              page.stream()
-                  .filter(
-                      row ->
-                          cut.removes(EventRows.sequenceNr(row))
-                              && StoredEvent.of(row).isReadable())
-                  .forEach(row -> EventRows.read(cut.id(), row).ifPresent(file)));
-    }
+    StoredRows rows = new StoredRows(reads);
+    Map<String, StreamCut> actors = new TreeMap<>();
+    Consumer<Consumer<EventRow>> ofStreams =
+        file -> {
+          for (StreamCut cut : plan.streams()) {
+            rows.forEachRemoved(
+                cut,
+                event -> {
+                  if (event.content() instanceof EventRow.ActorEvent) {
+                    actors.put(cut.id(), cut);
+                  } else {
+                    file.accept(event);
+                  }
+                });
+          }
+        };
+    Path first = SavedEvents.save(folder, "deleted-events-", ofStreams);
+    Consumer<Consumer<EventRow>> ofActors =
+        file -> actors.values().forEach(cut -> rows.forEachRemoved(cut, file));
+    return actors.isEmpty()
+        ? List.of(first)
+        : List.of(first, SavedEvents.save(folder, "deleted-events-of-actors-", ofActors));
   }
 
   private Set<Long> partitionsToClear(StreamCut cut) {
@@ -76,6 +82,8 @@ record CutChanges(Reads reads, PassRunner runner, LoadedTables tables, CutPlan p
   /** Blocks. */
   void apply(Consumer<String> progress) {
     forgetLaterCommit();
+    // A later run would not find them, once the streams have their new ends.
+    new LongStepBack(reads, runner).queue(plan.owedInputs());
     UUID owner = CassandraStorage.newWriterId();
     progress.accept("Ending the streams");
     forEachStream("Ends of streams", cut -> storeEnd(cut, owner));

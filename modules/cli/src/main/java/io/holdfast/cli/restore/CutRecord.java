@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.restore;
 
-import static java.util.Objects.requireNonNull;
-
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.holdfast.cli.common.Json;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.internal.reserved.SettingsKeys;
@@ -35,24 +32,9 @@ record CutRecord(Instant time, Stage stage, SortedMap<String, String> losses, lo
     return new CutRecord(time, Stage.CUTTING, first, losses.size() - first.size());
   }
 
-  /** Empty unless a run on these tables was interrupted. The backup may have an older record. */
-  static Optional<CutRecord> findUnfinished(LoadedTables tables) {
-    return new Cql(tables.reads())
-        .one(
-            "SELECT value, writetime(value) FROM %s.settings WHERE name = ?",
-            SettingsKeys.RETURN_TO_SERVICE)
-        .filter(row -> row.getLong(1) > tables.createdMicros())
-        .map(row -> parse(requireNonNull(row.getString(0))))
-        .filter(record -> record.stage() != Stage.DONE);
-  }
-
-  private static CutRecord parse(String json) {
-    try {
-      return Json.MAPPER.readValue(json, CutRecord.class);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException(
-          "the row return-to-service of the table settings is damaged: " + json, e);
-    }
+  /** Empty unless a cut has begun in these tables. The backup may have an older record. */
+  static Optional<CutRecord> find(LoadedTables tables) {
+    return tables.newSetting(SettingsKeys.RETURN_TO_SERVICE, CutRecord.class);
   }
 
   CutRecord at(Stage next) {

@@ -84,6 +84,27 @@ record FoundStream(
     return row.map(it -> it.owner().deletedTo()).orElse(0L);
   }
 
+  /** The same stream, as if nothing had been appended after the cut. */
+  FoundStream withoutLateAge() {
+    List<Batch> earlier =
+        batches.stream()
+            .map(
+                it ->
+                    new Batch(
+                        it.first(),
+                        it.last(),
+                        it.epoch(),
+                        it.isWhole(),
+                        it.endsPartition(),
+                        it.age() == Age.LATE ? Age.RECENT : it.age(),
+                        it.isTimed(),
+                        it.part(),
+                        it.eventIds(),
+                        it.causes()))
+            .toList();
+    return new FoundStream(id, row, earlier, logged, snapshots);
+  }
+
   /** What the logs and the head in the row promise together. */
   Logged acknowledged() {
     return row.map(it -> logged.plus(Logged.of(it.owner().head(), it.taken()))).orElse(logged);

@@ -135,7 +135,8 @@ record LaterChanges(FoundStream stream, Instant cut) {
         KeptDeletions.hasOtherProperties(storedProperties())
             && !StreamProperties.of(storedProperties()).metadata().equals(StreamMetadata.none());
     return stream.id().contains(".deadlines|")
-        || (head > deletedTo && (hasLimits || stream.id().endsWith(".progress|log")));
+        || (head > deletedTo
+            && (hasLimits || ManagerStreams.ofProgressLog(stream.id()).isPresent()));
   }
 
   private @Nullable String storedProperties() {

@@ -2,10 +2,13 @@
 package io.holdfast.cli.restore;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.holdfast.cli.common.Json;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.reserved.SettingsKeys;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * Tells whether a keyspace has a backup that nobody has used yet. Loaded rows keep their write
@@ -38,13 +41,36 @@ public record LoadedTables(Reads reads, long createdMicros) {
         .orElse(0L);
   }
 
+  /** A row of {@code settings}, unless it is from the backup. */
+  Optional<String> newSetting(String name) {
+    return new Cql(reads)
+        .one("SELECT value, writetime(value) FROM %s.settings WHERE name = ?", name)
+        .filter(row -> row.getLong(1) > createdMicros)
+        .map(row -> row.getString(0));
+  }
+
+  /** The same for a row with JSON. */
+  <T> Optional<T> newSetting(String name, Class<T> type) {
+    return newSetting(name)
+        .map(
+            json -> {
+              try {
+                return Json.MAPPER.readValue(json, type);
+              } catch (JsonProcessingException e) {
+                throw new IllegalStateException(
+                    "the row %s of the table settings is damaged: %s".formatted(name, json), e);
+              }
+            });
+  }
+
   /** Throws unless something happened before the tables were created. */
   void requireLoaded(long micros, String what) {
     if (micros > createdMicros) {
       throw new IllegalArgumentException(
           ("Nothing was changed, since --as-of needs a backup that was loaded into new tables, and that no node or repair has used."
-                  + " But the tables were created at %s, and %s is from %s. Run `holdfast prepare-restore`, and load the backup again."
-                  + " To keep all events, leave out --as-of.")
+                  + " But the tables were created at %s, and %s is from %s. To keep all events, leave out --as-of."
+                  + " To go back, first take a backup, unless you have one with all that you need. Only then run"
+                  + " `holdfast prepare-restore`, which deletes all data, and load the backup.")
               .formatted(instant(createdMicros), what, instant(micros)));
     }
   }

@@ -7,7 +7,6 @@ import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.verify.Report;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,16 +15,19 @@ import java.util.TreeMap;
  * The result of a return to service.
  *
  * @param cut empty if no time was given
- * @param savedTo the file with the events that this run has removed
+ * @param removed by this run, and by interrupted ones
  * @param subscriptions what a person must still do for each
+ * @param overdueDeadlines by manager
+ * @param hasSubjects whether any subject may have been erased
  * @param verified the last verification
  */
 record ReturnReport(
     String storeId,
     Optional<CutRecord> cut,
-    long removedEvents,
-    Optional<Path> savedTo,
+    RemovedEvents removed,
     SortedMap<String, String> subscriptions,
+    SortedMap<String, Long> overdueDeadlines,
+    boolean hasSubjects,
     Report verified) {
 
   private SortedMap<String, String> losses() {
@@ -40,8 +42,10 @@ record ReturnReport(
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("storeId", storeId);
     cut.ifPresent(it -> json.put("asOf", it.time().toString()));
-    json.put("removedEvents", removedEvents);
-    savedTo.ifPresent(file -> json.put("savedTo", file.toString()));
+    json.put("removedEvents", removed.count());
+    removed.files().stream().findFirst().ifPresent(file -> json.put("savedTo", file));
+    removed.files().forEach(json.putArray("savedFiles")::add);
+    overdueDeadlines.forEach(json.putObject("overdueDeadlines")::put);
     losses().forEach(json.putObject("inexactStreams")::put);
     subscriptions.forEach(json.putObject("subscriptions")::put);
     json.set("verified", verified.toJson());
@@ -50,11 +54,11 @@ record ReturnReport(
 
   void print(PrintWriter out) {
     verified.print(out);
-    savedTo.ifPresent(
-        file ->
-            out.printf(
-                "Removed %s, and saved them in %s%n",
-                Plural.of(removedEvents, "later event"), file));
+    if (!removed.files().isEmpty()) {
+      out.printf(
+          "Removed %s, and saved them in %s%n",
+          Plural.of(removed.count(), "later event"), String.join(", ", removed.files()));
+    }
     if (!losses().isEmpty()) {
       CutRecord record = cut.orElseThrow();
       out.printf("These streams may not be as they were at %s:%n", record.time());
@@ -75,6 +79,20 @@ record ReturnReport(
     }
     subscriptions.forEach(
         (name, task) -> out.println(Printable.of("  Subscription '%s': %s".formatted(name, task))));
+    overdueDeadlines.forEach(
+        (manager, count) ->
+            out.println(
+                Printable.of(
+                    "  Process manager '%s' has %s, which will fire at the start. Check what they would do."
+                        .formatted(manager, Plural.of(count, "overdue deadline")))));
+    if (!removed.files().isEmpty()) {
+      out.println(
+          "  To keep removed events, such as payments, store them with `holdfast stream import` before any node starts.");
+    }
+    if (hasSubjects) {
+      out.println(
+          "  Release the unique keys of the subjects that were erased since the backup: they are claimed again.");
+    }
     out.println("  Reset any reader that keeps its own offset, and start the nodes.");
   }
 }

@@ -6,15 +6,18 @@ import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.common.Plural;
+import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.ScanOptions;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.keyspace.ExclusiveUse;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.cli.keyspace.RestorePreparation;
 import io.holdfast.cli.repair.RestoredRepair;
 import io.holdfast.cli.restore.CutRecord.Stage;
 import io.holdfast.cli.verify.Report;
 import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.lock.LockState;
 import io.holdfast.internal.reserved.SettingsKeys;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,7 +49,7 @@ import picocli.CommandLine.TypeConversionException;
         "Makes a store usable after a restore, a lost data centre or lost writes: gives it a new id,"
             + " repairs it, resets all subscriptions, and verifies it. Stop all nodes first.")
 public final class ReturnToServiceCommand extends KeyspaceCommand {
-  static final String NAME = "return-to-service";
+  static final String NAME = LockState.RETURN;
   private static final int MAX_SHOWN_DOUBTS = 10;
 
   @Option(
@@ -62,6 +66,14 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
       description =
           "Goes on despite wrong clocks or an incomplete backup, and lets the repair delete intact events.")
   private boolean force;
+
+  @Option(
+      names = "--allow-empty",
+      paramLabel = "TABLE",
+      split = ",",
+      description =
+          "Confirms that the backup has no rows of this table, although it had some before prepare-restore.")
+  private List<String> allowedEmpty = new ArrayList<>();
 
   @Option(
       names = "--save-to",
@@ -93,6 +105,14 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
 
   @Override
   protected int run(KeyspaceReader keyspace) {
+    List<String> needed = RestorePreparation.neededTables();
+    for (String table : allowedEmpty) {
+      if (!needed.contains(table)) {
+        throw new IllegalArgumentException(
+            "--allow-empty names '%s', but takes only %s."
+                .formatted(table, String.join(", ", needed)));
+      }
+    }
     if (!keyspace.isInUse() || !keyspace.settings().containsKey(Schema.SCHEMA_VERSION)) {
       throw new IllegalArgumentException(
           "Nothing was changed, since the table settings of keyspace '%s' is empty or incomplete. Load all tables of the backup first."
@@ -101,8 +121,10 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
     try (StoppedNodes locked = StoppedNodes.lock(ExclusiveUse.of(keyspace), NAME, "", this::tell)) {
       keyspace.holdLock(locked.generation());
       ReturnReport report = returnToService(readsOf(keyspace), locked);
-      locked.finish();
       print(report.toJson(), report::print);
+      // If the run is killed before this, the next one must name the same losses and files.
+      report.cut().ifPresent(it -> it.at(Stage.DONE).store(readsOf(keyspace)));
+      locked.finishRestore();
       return report.isWhole() ? ExitCode.FINE : ExitCode.NEGATIVE;
     }
   }
@@ -115,7 +137,8 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
   private ReturnReport returnToService(Reads reads, StoppedNodes locked) {
     LoadedTables tables = LoadedTables.of(reads);
     PassRunner runner = new PassRunner(reads, scan.threads(), this::tell);
-    Optional<CutRecord> record = unfinishedCut(tables);
+    Optional<CutRecord> record = unfinishedCut(tables, locked.isRestoring());
+    checkLoad(reads, runner);
     Optional<CutChanges> cut = Optional.empty();
     if (asOf != null && record.filter(it -> it.stage() == Stage.REPAIRING).isEmpty()) {
       if (record.isEmpty()) {
@@ -133,13 +156,22 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
     }
     confirm(reads, locked, cut.map(CutChanges::plan));
 
-    Optional<Path> savedTo = cut.flatMap(changes -> changes.save(saveTo));
-    savedTo.ifPresent(file -> tell("Saved the later events in " + file));
+    List<Path> saved = cut.map(changes -> changes.save(saveTo)).orElse(List.of());
+    saved.forEach(file -> tell("Saved later events in " + file));
+    RemovedEvents removed =
+        (record.isPresent() ? RemovedEvents.find(tables) : RemovedEvents.NONE)
+            .with(cut.map(changes -> changes.plan().removedEvents()).orElse(0L), saved);
     locked.beginChanges();
+    if (cut.isPresent()) {
+      locked.awaitStep(LockState.cutAt(record.orElseThrow().time()));
+      removed.store(reads);
+    }
     record.ifPresent(it -> it.store(reads));
+    EmptyTables.accept(reads);
     String storeId = replaceStoreId(reads);
     cut.ifPresent(changes -> changes.apply(this::tell));
     record.ifPresent(it -> it.at(Stage.REPAIRING).store(reads));
+    locked.awaitStep(NAME);
 
     // A reader keeps the settings that it has found, with the store's id.
     try (KeyspaceReader renewed = connection().open()) {
@@ -150,9 +182,14 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
       tell("Resetting the subscriptions");
       SortedMap<String, String> remaining = new SubscriptionResets(after).run();
       Report verified = repair.runUntilDone();
-      record.ifPresent(it -> it.at(Stage.DONE).store(after));
-      long removed = cut.map(changes -> changes.plan().removedEvents()).orElse(0L);
-      return new ReturnReport(storeId, record, removed, savedTo, remaining, verified);
+      return new ReturnReport(
+          storeId,
+          record,
+          removed,
+          remaining,
+          countOverdueDeadlines(after),
+          /* hasSubjects= */ !EmptyTables.isEmpty(after, "subject_keys"),
+          verified);
     } catch (IllegalArgumentException refusal) {
       tell(
           "The earlier steps are done, and the store has a new id. The following refers to the next step:");
@@ -160,13 +197,51 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
     }
   }
 
+  private void checkLoad(Reads reads, PassRunner runner) {
+    EmptyTables empty = EmptyTables.of(reads);
+    empty.describe(this::tell);
+    if (!force) {
+      empty.requireOnly(allowedEmpty);
+    }
+    SortedMap<String, Long> actors = new MissingSnapshots(reads).find(runner);
+    actors.entrySet().stream()
+        .limit(MAX_SHOWN_DOUBTS)
+        .forEach(
+            it ->
+                tell(
+                    "Actor '%s' has deleted its events up to %s, and no snapshot covers them"
+                        .formatted(Printable.of(it.getKey()), it.getValue())));
+    if (!actors.isEmpty()) {
+      tell(
+          "Warning: %s would recover only a part of the state. Check that the table snapshots is loaded."
+              .formatted(Plural.of(actors.size(), "actor")));
+    }
+  }
+
+  private SortedMap<String, Long> countOverdueDeadlines(Reads reads) {
+    boolean hasManagers =
+        new SubscriptionResets(reads)
+            .names().stream().anyMatch(name -> ManagerStreams.ofSubscription(name).isPresent());
+    return hasManagers
+        ? new OverdueDeadlines(reads, Instant.now())
+            .count(new PassRunner(reads, scan.threads(), this::tell))
+        : new TreeMap<>();
+  }
+
   private RestoredRepair repairOf(Reads reads, StoppedNodes locked) {
     return new RestoredRepair(reads, scan, force, saveTo, locked::beginChanges, this::tell);
   }
 
-  /** Also checks that the options fit the keyspace. */
-  private Optional<CutRecord> unfinishedCut(LoadedTables tables) {
-    Optional<CutRecord> found = CutRecord.findUnfinished(tables);
+  /**
+   * Also checks that the options fit the keyspace.
+   *
+   * @param wasLocked whether the run that has finished a cut may have been killed before its end
+   */
+  private Optional<CutRecord> unfinishedCut(LoadedTables tables, boolean wasLocked) {
+    Optional<CutRecord> found =
+        CutRecord.find(tables)
+            .filter(it -> it.stage() != Stage.DONE || (wasLocked && it.time().equals(asOf)))
+            .map(it -> it.stage() == Stage.DONE ? it.at(Stage.REPAIRING) : it);
     if (asOf == null && force && found.filter(it -> it.stage() == Stage.CUTTING).isEmpty()) {
       return found;
     } else if (found.isPresent() && !found.get().time().equals(asOf)) {

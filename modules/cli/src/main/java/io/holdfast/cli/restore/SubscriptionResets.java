@@ -23,8 +23,6 @@ import java.util.TreeMap;
  * run. Methods block.
  */
 record SubscriptionResets(Reads reads) {
-  private static final String OF_MANAGER = ".process";
-
   List<String> names() {
     return reads.get(KeyspaceReader::readSubscriptions).entrySet().stream()
         .filter(
@@ -66,8 +64,8 @@ record SubscriptionResets(Reads reads) {
           "It was not reset, since %s. Then reset it.".formatted(retirement.get().explanation()));
     }
     Optional<Build.Stored> build = Build.Stored.in(before);
-    boolean isManager = name.endsWith(OF_MANAGER);
-    if (isManager && !hasDecisions(name.substring(0, name.length() - OF_MANAGER.length()))) {
+    Optional<String> manager = ManagerStreams.ofSubscription(name);
+    if (manager.isPresent() && !hasDecisions(manager.get())) {
       return Optional.of(
           "It was not reset, since the store has no record of what its manager has decided. Reset it to the time up to"
               + " which the manager had worked, or at which it should begin: holdfast subscriptions reset %s --to TIME --force"
@@ -80,7 +78,7 @@ record SubscriptionResets(Reads reads) {
       forgetLostParkedEvents(store, name, partition);
     }
     reads.get(keyspace -> store.reset(name, beginning));
-    if (isManager && build.map(Build.Stored::refusesSkipping).orElse(true)) {
+    if (manager.isPresent() && build.map(Build.Stored::refusesSkipping).orElse(true)) {
       return Optional.empty();
     } else if (build.filter(Build.Stored::hasLedger).isPresent()) {
       return Optional.of(
@@ -93,7 +91,7 @@ record SubscriptionResets(Reads reads) {
   }
 
   private boolean hasDecisions(String manager) {
-    return !reads.owners(List.of(manager + ".start|marks", manager + ".progress|log")).isEmpty();
+    return !reads.owners(ManagerStreams.decisionsOf(manager)).isEmpty();
   }
 
   /** Such a row would hold back the new event that gets its version. */

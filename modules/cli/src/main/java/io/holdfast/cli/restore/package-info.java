@@ -12,6 +12,7 @@
  *   <li>{@code BackupScan} finds the streams that were used near or after the time, and {@code
  *       StreamReads} reads what the backup has of each.
  *   <li>{@code CutRule} decides where each ends. It does no I/O, so that a simulation can run it.
+ *   <li>{@code LongStepBack} looks after process managers that have forgotten that time.
  *   <li>{@code CutChanges} saves the later events, and removes them.
  * </ol>
  */

@@ -7,17 +7,18 @@ import io.holdfast.cli.common.HoldfastCommand;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.keyspace.AllReplicas;
 import io.holdfast.cli.keyspace.RestorePreparation;
+import io.holdfast.internal.lock.LockState;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Empties a keyspace, so that a backup can be loaded into it. */
 @Command(
-    name = "prepare-restore",
+    name = LockState.PREPARE,
     description =
         "Deletes all data except the subjects' encryption keys, so that a backup can be"
             + " loaded: replaces the tables with empty ones with the same options and new ids."
-            + " Stop all nodes first.")
+            + " Stop all nodes first. None starts until return-to-service has run.")
 public final class PrepareRestoreCommand extends HoldfastCommand {
   record Prepared(String keyspace, List<String> emptiedTables) {}
 
@@ -29,13 +30,16 @@ public final class PrepareRestoreCommand extends HoldfastCommand {
       RestorePreparation preparation = new RestorePreparation(replicas);
       String effect =
           ("All events, snapshots, states, subscriptions and settings of keyspace '%s' are deleted."
-                  + " All nodes of Holdfast must have ended.")
+                  + " Take a backup first if you may still need them. All nodes of Holdfast must have ended.")
               .formatted(replicas.keyspace());
       StoppedNodes.confirmAndRun(
           replicas,
-          "prepare-restore",
+          LockState.PREPARE,
           () -> confirmation.require(effect, this::tell),
-          () -> preparation.run(this::tell),
+          locked -> {
+            preparation.run(this::tell);
+            locked.awaitStep(LockState.RETURN);
+          },
           this::tell);
       print(
           new Prepared(replicas.keyspace(), RestorePreparation.tables()),

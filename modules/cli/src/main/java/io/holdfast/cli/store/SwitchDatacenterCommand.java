@@ -48,7 +48,7 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
           replicas,
           "switch-datacenter",
           () -> confirmation.require(effect, this::tell),
-          change::run,
+          locked -> change.run(),
           this::tell);
       print(
           new Switched(replicas.keyspace(), change.from(), change.to()),

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
     name = "unlock",
     description =
         "Lets nodes start again after switch-datacenter, prepare-restore, repair or schema migrate"
-            + " was interrupted. Undoes none of that command's changes.")
+            + " was interrupted, or without a return to service after a restore. Undoes no changes.")
 public final class UnlockCommand extends HoldfastCommand {
   /** The result. */
   record Unlocked(boolean wasLocked) {}
@@ -23,7 +23,8 @@ public final class UnlockCommand extends HoldfastCommand {
   @Override
   public Integer call() {
     confirmation.require(
-        "Nodes can start again. The command that locked the store must have ended, and its changes stay.",
+        "Nodes can start again. The command that locked the store must have ended, and its changes stay."
+            + " To end a restore, run `holdfast return-to-service` instead.",
         this::tell);
     boolean wasLocked = ExclusiveUse.withdraw(connection().config(), connection().store());
     print(

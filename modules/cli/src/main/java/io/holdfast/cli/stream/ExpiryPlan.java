@@ -8,14 +8,15 @@ import static java.util.stream.Collectors.groupingBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.common.Answers;
+import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.cli.subscription.Operations;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.ReadOnlyUse;
 import io.holdfast.internal.eventstore.ReadOnlyStore;
-import io.holdfast.internal.query.ToolSystems;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.workflows.expiry.ExpiryFinding;
 import io.holdfast.workflows.expiry.ExpiryFinding.Deletion;
@@ -66,7 +67,11 @@ final class ExpiryPlan {
     Config withoutAdapters =
         ConfigFactory.parseMap(
             Map.of(keyspace.store() + ".query.write-plugin", "pekko.persistence.journal.inmem"));
-    ActorSystem system = ToolSystems.startReadOnly(withoutAdapters.withFallback(keyspace.config()));
+    ActorSystem system =
+        LocalNode.startSystem(
+            withoutAdapters.withFallback(keyspace.config()),
+            keyspace.usableLock(),
+            new ReadOnlyUse());
     try {
       EventStore store =
           ReadOnlyStore.of(

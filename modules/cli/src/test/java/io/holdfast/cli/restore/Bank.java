@@ -28,6 +28,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -77,6 +79,7 @@ public final class Bank implements AutoCloseable {
     private final AtomicInteger numbers = new AtomicInteger();
 
     private final Path masterKey;
+    private volatile Duration skipped = Duration.ZERO;
 
     public Clients(Path folder) throws IOException {
       masterKey =
@@ -147,7 +150,8 @@ public final class Bank implements AutoCloseable {
 
   public Bank(Config cassandra, String keyspace, Clients clients) throws Exception {
     this.clients = clients;
-    first = Application.start(cassandra, keyspace);
+    InstantSource clock = () -> Instant.now().plus(clients.skipped);
+    first = Application.start(cassandra, keyspace, /* partitionSize= */ 10, clock);
     second = Application.start(cassandra, keyspace);
     store =
         EventStore.builder(first.system())
@@ -167,7 +171,11 @@ public final class Bank implements AutoCloseable {
     accounts = CommandService.of(store.streams("Account", Booked.class), new Accounts());
     emails = get(UniqueKeys.open(store, "email", "a secret of sixteen", email -> email));
     workflows =
-        Workflows.builder(store).service(Command.class, accounts).run(transferring()).start();
+        Workflows.builder(store)
+            .clock(clock)
+            .service(Command.class, accounts)
+            .run(transferring())
+            .start();
     get(workflows.subscription("Transferring").started());
   }
 
@@ -230,6 +238,14 @@ public final class Bank implements AutoCloseable {
 
   public long receipts() throws Exception {
     return bookings().stream().filter(it -> it.what().startsWith("receipt")).count();
+  }
+
+  /** Returns when the manager's progress log has forgotten the present. */
+  void skipThreeDays() throws Exception {
+    String log = "Transferring.progress|log";
+    long present = version(log);
+    clients.skipped = clients.skipped.plusDays(3);
+    await().until(() -> get(store.getStreamInfo(log)).firstVersion() > present);
   }
 
   void pauseManager() throws Exception {

@@ -155,8 +155,21 @@ final class LiveCopy {
 
   /** Replaces the tables, and loads the copy. */
   void restoreWithout(String... tables) throws Exception {
+    prepare();
+    loadWithout(tables);
+  }
+
+  void prepare() {
     Tool.Result prepared = tool.run("prepare-restore", "--yes");
     assertThat(prepared.code()).as(prepared.err()).isEqualTo(ExitCode.FINE);
+  }
+
+  /** The tables of which the copy has rows. */
+  List<String> tables() {
+    return List.copyOf(inserts.keySet());
+  }
+
+  void loadWithout(String... tables) throws Exception {
     for (String table : inserts.keySet()) {
       if (!List.of(tables).contains(table)) {
         load(table);

@@ -183,7 +183,8 @@ class ReturnToServiceTest {
     String began = backup.began().toString();
 
     backup.restoreWithout("transactions");
-    assertThat(run(ExitCode.WRONG_USE, "--as-of", began).err()).contains("lacks the commit");
+    assertThat(run(ExitCode.WRONG_USE, "--as-of", began, "--allow-empty", "transactions").err())
+        .contains("lacks the commit");
     backup.load("transactions");
     setFirstClock(backup.began(), Duration.ofMinutes(1), 1);
     assertThat(run(ExitCode.WRONG_USE, "--as-of", began).err())

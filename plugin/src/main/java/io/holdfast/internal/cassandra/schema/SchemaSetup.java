@@ -114,7 +114,7 @@ public final class SchemaSetup {
             live ->
                 check(findings, live, datacenter)
                     .thenRun(() -> logOrRefuse(findings)) // throws before anything is created
-                    .thenCompose(done -> completeSchema(live, datacenter)))
+                    .thenCompose(done -> completeSchema(live, datacenter, heldLock)))
         .thenCompose(
             stored ->
                 readLock(heldLock)
@@ -214,14 +214,25 @@ public final class SchemaSetup {
 
   /** Returns the settings that were stored before. */
   private CompletionStage<Map<String, String>> completeSchema(
-      LiveSchema live, Optional<String> datacenter) {
+      LiveSchema live, Optional<String> datacenter, @Nullable UUID heldLock) {
     Set<String> ours = new HashSet<>(SchemaCheck.ALL_TABLES);
     ours.retainAll(live.types().keySet());
     // If another node has just created these tables, some Cassandra nodes do not know them yet.
     return requests
         .awaitTables(ours)
         .thenCompose(agreed -> readCheckedSettings(ours, datacenter))
-        .thenCompose(stored -> addMissing(live, stored, datacenter).thenApply(done -> stored));
+        .thenCompose(
+            stored -> {
+              // Settings that a refused node has added would replace those of a backup.
+              boolean mayBeEmptied =
+                  ours.contains(StoreLockTable.DEFINITION.name())
+                      && !stored.containsKey(Schema.SCHEMA_VERSION);
+              CompletionStage<?> admitted =
+                  mayBeEmptied ? readLock(heldLock) : completedFuture(null);
+              return admitted
+                  .thenCompose(done -> addMissing(live, stored, datacenter))
+                  .thenApply(done -> stored);
+            });
   }
 
   private CompletionStage<Void> addMissing(

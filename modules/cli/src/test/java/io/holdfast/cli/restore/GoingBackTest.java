@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.restore;
+
+import static io.holdfast.cli.Application.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.holdfast.cli.Application;
+import io.holdfast.cli.Tool;
+import io.holdfast.cli.common.ExitCode;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.decider.CommandService;
+import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.test.Patience;
+import io.holdfast.testkit.CassandraExtension;
+import io.holdfast.testkit.TestClock;
+import io.holdfast.workflows.ProcessManager;
+import io.holdfast.workflows.WorkflowEvent;
+import io.holdfast.workflows.Workflows;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goes back by three days, which the progress log of a process manager no longer has. */
+@Tag("slow")
+@Tag("cli")
+class GoingBackTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  record Placed(long millisToPay) {}
+
+  record Paid() {}
+
+  record Rated() {}
+
+  record Expired() {}
+
+  record Mail(String text) {}
+
+  record Mailed(String text) {}
+
+  private static final String LOG = "Expiry.progress|log";
+  private static final List<String> OPEN = IntStream.range(0, 10).mapToObj(i -> "o" + i).toList();
+  private static final ProcessManager<Void, Void> EXPIRY =
+      ProcessManager.named("Expiry")
+          .sends(Mail.class)
+          .on(
+              "Order",
+              Placed.class,
+              (step, it) -> step.schedule(Duration.ofMillis(it.millisToPay()), new Expired()))
+          .on("Order", Paid.class, (step, it) -> step.end())
+          .onDeadline(
+              Expired.class, (step, due) -> step.send("out", new Mail(step.processId())).end());
+
+  /** The build of the third day. Its new function must not act on the past. */
+  private static final ProcessManager<Void, Void> WITH_THANKS =
+      EXPIRY.on("Order", Rated.class, (step, it) -> step.send("out", new Mail("thanks")));
+
+  private static final class Mailer implements StreamDecider<Mail, Integer, Mailed> {
+    @Override
+    public Integer initialState() {
+      return 0;
+    }
+
+    @Override
+    public StatePolicy<Integer> statePolicy() {
+      return StatePolicy.immutable();
+    }
+
+    @Override
+    public List<Mailed> decide(Mail mail, Integer count) {
+      return List.of(new Mailed(mail.text()));
+    }
+
+    @Override
+    public Integer evolve(Integer count, Mailed event) {
+      return count + 1;
+    }
+  }
+
+  private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+  private final TestClock clock = TestClock.at(Instant.now());
+  private RestoreSteps steps;
+  private Instant mistake;
+
+  private final class Shop implements AutoCloseable {
+    final Application node = Application.start(CASSANDRA.config(), tool.keyspace(), 10, clock);
+    final EventStore store =
+        EventStore.builder(node.system())
+            .serializer(
+                JsonEventSerializer.of(
+                    WorkflowEvent.class,
+                    Placed.class,
+                    Paid.class,
+                    Rated.class,
+                    Expired.class,
+                    Mail.class,
+                    Mailed.class))
+            .start();
+    final TypedStreams<Mailed> mails = store.streams("Mail", Mailed.class);
+    final Workflows workflows;
+
+    Shop(ProcessManager<?, ?> manager) throws Exception {
+      workflows =
+          Workflows.builder(store)
+              .clock(clock)
+              .service(Mail.class, CommandService.of(mails, new Mailer()))
+              .run(manager)
+              .start();
+      get(workflows.subscription("Expiry").started());
+    }
+
+    void append(String order, Object event) throws Exception {
+      get(store.streams("Order", Object.class).append(order, event));
+    }
+
+    List<String> mailsWhenIdle() throws Exception {
+      get(workflows.awaitIdle(Patience.LIMIT));
+      return get(mails.read("out")).payloads().stream().map(Mailed::text).toList();
+    }
+
+    @Override
+    public void close() {
+      node.close();
+    }
+  }
+
+  /**
+   * At the time of the mistake, the manager has not yet taken the order {@code late}. Order {@code
+   * o0} is paid afterwards. Its deadline is overdue for the nodes, but not by the tool's clock.
+   */
+  @BeforeEach
+  void loadABackupFromThreeDaysLater(@TempDir Path folder) throws Exception {
+    steps = new RestoreSteps(CASSANDRA.config(), tool, folder);
+    try (Shop shop = new Shop(EXPIRY)) {
+      shop.append("rated", new Rated());
+      shop.append("paid", new Placed(1));
+      shop.append("paid", new Paid());
+      for (String order : OPEN) {
+        shop.append(order, new Placed(order.equals("o0") ? Duration.ofHours(1).toMillis() : 1));
+      }
+      assertThat(shop.mailsWhenIdle()).isEmpty();
+      DurableSubscription subscription = shop.workflows.subscription("Expiry");
+      get(subscription.pause());
+      await()
+          .until(
+              () -> get(subscription.status()).instances().get(0).state().name().equals("PAUSED"));
+      shop.append("late", new Placed(1));
+
+      mistake = LiveCopy.nextMillisecond();
+      clock.set(Instant.now());
+      shop.append("o0", new Paid());
+      clock.advance(Duration.ofDays(1));
+      get(subscription.resume());
+      assertThat(shop.mailsWhenIdle()).hasSize(OPEN.size());
+      long firstDay = get(shop.store.getStreamVersion(LOG));
+      clock.advance(Duration.ofDays(2));
+      shop.append("third-day", new Placed(1));
+      await().until(() -> get(shop.store.getStreamInfo(LOG)).firstVersion() > firstDay);
+    }
+    LiveCopy backup = new LiveCopy(CASSANDRA.session(), tool);
+    backup.takeTables(table -> true);
+    backup.restoreWithout();
+  }
+
+  private Tool.Result goBack() {
+    return steps.run(ExitCode.FINE, steps.returnToService("--as-of", mistake.toString()));
+  }
+
+  private void assertMailsAfterTheStart(String... beyondOpen) throws Exception {
+    try (Shop shop = new Shop(WITH_THANKS)) {
+      assertThat(shop.mailsWhenIdle())
+          .containsExactlyInAnyOrderElementsOf(
+              Stream.concat(OPEN.stream(), Stream.of(beyondOpen)).toList());
+    }
+  }
+
+  @Test
+  void theManagerRunsAndEachDeadlineFiresOnce() throws Exception {
+    String[] command = steps.returnToService("--as-of", mistake.toString());
+    assertThat(tool.failingAt("Removing the later", command).err()).contains("crashed");
+    Tool.Result result = goBack();
+
+    assertMailsAfterTheStart("late");
+    assertThat(result.out()).contains("'Expiry' has 9 overdue deadlines", "stream import");
+  }
+
+  @Test
+  void anImportedPaymentComesBeforeItsOverdueDeadline() throws Exception {
+    goBack();
+    Path file = steps.savedFiles().get(0);
+    Files.write(
+        file, Files.readAllLines(file).stream().filter(it -> it.contains("\"Paid\"")).toList());
+    steps.run(ExitCode.FINE, "stream", "import", file.toString(), "--yes");
+
+    try (Shop shop = new Shop(WITH_THANKS)) {
+      assertThat(shop.mailsWhenIdle()).hasSize(OPEN.size()).contains("late").doesNotContain("o0");
+    }
+  }
+
+  @Test
+  void aForcedResetForgetsNoDeadline() throws Exception {
+    goBack();
+    forceReset();
+
+    assertMailsAfterTheStart("late");
+  }
+
+  @Test
+  void aForcedResetForgetsNoDeadlineWithoutAProgressLog() throws Exception {
+    goBack();
+    try (Application node = Application.start(CASSANDRA.config(), tool.keyspace())) {
+      get(node.store().deleteStream(LOG, ExpectedVersion.any()));
+    }
+    forceReset();
+
+    assertMailsAfterTheStart("late");
+  }
+
+  private void forceReset() {
+    steps.run(
+        ExitCode.FINE,
+        "subscriptions reset Expiry.process --force --yes --to %s"
+            .formatted(mistake)
+            .split(" ", -1));
+  }
+}

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.cli.Application;
+import io.holdfast.cli.Diary;
+import io.holdfast.cli.Tool;
+import io.holdfast.cli.common.ExitCode;
+import io.holdfast.testkit.CassandraExtension;
+import java.nio.file.Path;
+import org.apache.pekko.actor.ActorRef;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An operator leaves out a step of a restore, or is interrupted, while nodes try to start. */
+@Tag("slow")
+@Tag("cli")
+class UnfinishedRestoreTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  private static final String NEXT_STEP = "holdfast return-to-service";
+
+  private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+  private RestoreSteps steps;
+  private LiveCopy backup;
+  private String[] returnToService;
+
+  /** The backup has three events of {@code Account}, and two later ones. */
+  @BeforeEach
+  void takeABackup(@TempDir Path folder) throws Exception {
+    steps = new RestoreSteps(CASSANDRA.config(), tool, folder);
+    try (Application node = start()) {
+      node.append("Account", 3);
+      ActorRef diary = Diary.open(node.system().classicSystem(), "diary");
+      Diary.ask(diary, new Diary.Write(4));
+      Diary.ask(diary, new Diary.Save(10));
+      Diary.ask(diary, new Diary.Write(1));
+      Diary.ask(diary, new Diary.Delete(4));
+      execute("INSERT INTO KS.durable_states (persistence_id, revision) VALUES ('cart', 1)");
+      execute(
+          "INSERT INTO KS.subject_keys (subject, encrypted_key, created_at) VALUES ('ann', 0x01, 0)");
+      backup = new LiveCopy(CASSANDRA.session(), tool);
+      node.append("Account", 2);
+      Diary.ask(diary, new Diary.Write(1));
+    }
+    backup.takeTables(table -> true);
+    returnToService = steps.returnToService("--as-of", backup.began().toString());
+  }
+
+  private Application start() {
+    return Application.start(CASSANDRA.config(), tool.keyspace());
+  }
+
+  private void execute(String statement) {
+    CASSANDRA.session().execute(statement.replace("KS", tool.keyspace()));
+  }
+
+  private Tool.Result run(int exitCode, String command) {
+    return steps.run(exitCode, command.split(" ", -1));
+  }
+
+  private void assertServes(long version) throws Exception {
+    try (Application node = start()) {
+      assertThat(node.append("Account", 1)).isEqualTo(version + 1);
+    }
+  }
+
+  @Test
+  void refusesToGoOnWithoutTheSnapshots() throws Exception {
+    backup.restoreWithout("snapshots");
+    backup.restoreWithout("snapshots");
+
+    assertThat(steps.run(ExitCode.WRONG_USE, returnToService).err())
+        .contains("snapshots had rows", "--allow-empty snapshots");
+    steps.assertNoNodeStarts(NEXT_STEP);
+    backup.load("snapshots");
+    assertThat(steps.run(ExitCode.FINE, returnToService).err()).doesNotContain("no snapshot");
+    assertServes(3);
+  }
+
+  @Test
+  void goesOnWithoutTheStatesOnlyIfThatIsConfirmed() throws Exception {
+    backup.restoreWithout("durable_states");
+    String time = backup.began().toString();
+
+    assertThat(steps.run(ExitCode.WRONG_USE, returnToService).err())
+        .contains("durable_states had rows");
+    assertThat(
+            steps
+                .run(
+                    ExitCode.WRONG_USE,
+                    steps.returnToService("--as-of", time, "--allow-empty", "states"))
+                .err())
+        .contains("'states'", "durable_states");
+    steps.run(
+        ExitCode.FINE, steps.returnToService("--as-of", time, "--allow-empty", "durable_states"));
+    assertServes(3);
+    steps.run(ExitCode.FINE, steps.returnToService());
+  }
+
+  @Test
+  void warnsOfWhatIsMissingInANewCluster() throws Exception {
+    execute("DROP KEYSPACE KS");
+    for (String statement : run(ExitCode.FINE, "schema print").out().split(";\n", -1)) {
+      if (statement.strip().startsWith("CREATE")) {
+        CASSANDRA.session().execute(statement);
+      }
+    }
+    backup.loadWithout("snapshots");
+
+    assertThat(steps.run(ExitCode.FINE, returnToService).err())
+        .containsPattern("These tables are empty: .*snapshots")
+        .contains("Actor 'diary' has deleted its events up to 4, and no snapshot");
+  }
+
+  @Test
+  void noNodeStartsBeforeTheLoad() throws Exception {
+    backup.prepare();
+
+    steps.assertNoNodeStarts("load the backup");
+    assertThat(tool.run("erase", "--yes", "ann").err()).contains("load the backup");
+    tool.run("schema", "migrate", "--yes");
+    backup.loadWithout();
+    steps.run(ExitCode.FINE, returnToService);
+    assertServes(3);
+  }
+
+  @Test
+  void noNodeStartsBeforeTheReturnButTheToolWorks() throws Exception {
+    backup.restoreWithout();
+
+    steps.assertNoNodeStarts(NEXT_STEP);
+    assertThat(run(ExitCode.FINE, "stream export Account").out()).hasLineCount(5);
+    run(ExitCode.FINE, "search --from 1h");
+    run(ExitCode.FINE, "erase --yes ann");
+    assertThat(run(ExitCode.FINE, "schema diff").out()).contains("warning: ", NEXT_STEP);
+    run(ExitCode.FINE, "repair --stopped --apply --yes --pause 1");
+    steps.assertNoNodeStarts(NEXT_STEP);
+    steps.run(ExitCode.FINE, returnToService);
+    assertServes(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"repair --restored --apply --yes --pause 1", "unlock --yes"})
+  void theCommandsOfEarlierManualsEndTheRestore(String command) throws Exception {
+    backup.restoreWithout();
+    execute("DELETE FROM KS.settings WHERE name = 'store-id' IF EXISTS");
+
+    run(ExitCode.FINE, command);
+    assertServes(5);
+  }
+
+  @Test
+  void aHalfDoneCutCannotBeUnlocked() throws Exception {
+    backup.restoreWithout();
+    String nextStep = NEXT_STEP + " --as-of " + backup.began();
+    Tool.Result interrupted = tool.failingAt("Taking the later events out", returnToService);
+
+    assertThat(run(ExitCode.WRONG_USE, "unlock --yes").err()).contains(nextStep);
+    assertThat(interrupted.err()).contains(nextStep).doesNotContain("unlock");
+    assertThat(run(ExitCode.WRONG_USE, "repair --restored --apply --yes").err()).contains(nextStep);
+    steps.assertNoNodeStarts(nextStep);
+
+    backup.restoreWithout();
+    tool.failingAt("Taking the later events out", returnToService);
+    steps.run(ExitCode.FINE, returnToService);
+    assertServes(3);
+  }
+
+  @Test
+  void namesTheFilesOfAllRuns() throws Exception {
+    backup.restoreWithout();
+    tool.failingAt("Removing the later events", returnToService);
+    tool.failingAt("Resetting", returnToService);
+
+    assertThat(steps.run(ExitCode.FINE, returnToService).out())
+        .contains(steps.savedFiles().stream().map(Path::toString).toList())
+        .contains("Removed 3 later events");
+  }
+
+  @Test
+  void theRemovedEventsCanBeImportedDespiteThoseOfActors() throws Exception {
+    backup.restoreWithout();
+    String file =
+        steps
+            .run(
+                ExitCode.FINE,
+                steps.returnToService("--as-of", backup.began().toString(), "--json"))
+            .json()
+            .get("savedTo")
+            .asText();
+
+    steps.run(ExitCode.FINE, "stream", "import", file, "--yes");
+    assertServes(5);
+    assertThat(steps.savedFiles())
+        .anySatisfy(it -> assertThat(it).content().contains("diary").hasLineCount(1));
+  }
+
+  @Test
+  void saysToReleaseTheKeysOfErasedSubjects() throws Exception {
+    run(ExitCode.FINE, "erase --yes ann");
+    backup.restoreWithout();
+
+    assertThat(steps.run(ExitCode.FINE, returnToService).out())
+        .contains("Release the unique keys of the subjects that were erased");
+  }
+
+  @Test
+  void advisesABackupBeforeALiveKeyspaceIsEmptied() throws Exception {
+    assertThat(steps.run(ExitCode.WRONG_USE, returnToService).err())
+        .containsSubsequence("take a backup", "holdfast prepare-restore");
+    assertServes(5);
+  }
+}
