@@ -104,9 +104,10 @@ public final class JsonEventSerializer implements EventSerializer {
   /**
    * Configures a serializer that rejects each payload of a registered class that would lose a
    * value. It compares the payload with a copy that is read from its JSON. The payload's {@code
-   * equals} decides; if even two copies are not equal, the fields do. An event's {@code Double} or
-   * {@code Float} may come back as a {@code BigDecimal} of the same value, and a number in a tree
-   * as another kind of node. For an intended loss, use {@link Builder#allowLoss}.
+   * equals} decides; if even two copies are not equal, the fields do. An event's {@code Double},
+   * {@code Float} or {@code BigDecimal} may come back as another {@code Number} of the same value,
+   * and a number in a tree as another kind of node. For an intended loss, use {@link
+   * Builder#allowLoss}.
    *
    * <p>It also rejects a payload that would lose a field that Jackson does not write, unless the
    * field is transient or ignored, and it refuses classes with annotations that only Jackson 3

@@ -66,7 +66,8 @@ public final class SameValues {
 
   /**
    * Whether a copy from JSON is certainly the same, apart from the classes of numbers that JSON
-   * cannot tell: a {@code BigDecimal} for a {@code Double} or {@code Float}, and those in trees.
+   * cannot tell: those of a {@code Double}, a {@code Float} or a {@code BigDecimal}, and those in
+   * trees.
    */
   public static boolean apartFromFractions(Object one, Object copy) {
     return new SameValues(ObjectFields::data, /* sameIfUnknown= */ false, /* comparesKinds= */ true)
@@ -138,21 +139,25 @@ public final class SameValues {
       return one.getClass() == other.getClass()
           && fields.apply(one.getClass()).stream()
               .allMatch(field -> same(get(field, one), get(field, other)));
-    } else if (isFraction(one) && other instanceof BigDecimal decimal) {
-      return new BigDecimal(one.toString()).compareTo(decimal) == 0;
-    } else if (one instanceof Number) {
-      return (comparesKinds ? one.getClass().isInstance(other) : other instanceof Number)
-          && one.toString().equals(other.toString());
+    } else if (one instanceof Number number) {
+      return other instanceof Number copy && sameNumber(number, copy);
     } else if (one instanceof CharSequence || one instanceof AtomicBoolean) {
       return one.getClass() == other.getClass() && one.toString().equals(other.toString());
     }
     return Objects.deepEquals(one, other) || (sameIfUnknown && hasOnlyIdentity(one.getClass()));
   }
 
-  private static boolean isFraction(Object value) {
-    return (value instanceof Double || value instanceof Float)
-        && Double.isFinite(((Number) value).doubleValue())
-        && !NegativeZeros.is((Number) value);
+  /** The class of a fraction's copy depends on its value: 0.5, -0.0 and 5 each get another one. */
+  private boolean sameNumber(Number one, Number other) {
+    boolean isBinary = one instanceof Double || one instanceof Float;
+    if (isBinary && other instanceof BigDecimal decimal) {
+      return Double.isFinite(one.doubleValue())
+          && !NegativeZeros.is(one)
+          && new BigDecimal(one.toString()).compareTo(decimal) == 0;
+    }
+    boolean isFraction = isBinary || one instanceof BigDecimal;
+    return (!comparesKinds || isFraction || one.getClass().isInstance(other))
+        && one.toString().equals(other.toString());
   }
 
   /** Jackson 3 is optional, so its trees are known by name. */

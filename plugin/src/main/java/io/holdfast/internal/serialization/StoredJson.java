@@ -14,8 +14,10 @@ import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.DecimalNode;
 import io.holdfast.serialization.SerializationException;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -180,11 +182,20 @@ public final class StoredJson {
   private static boolean sameNumber(JsonNode one, JsonNode other) {
     return one.isNumber()
         && other.isNumber()
-        && one.decimalValue().compareTo(other.decimalValue()) == 0
+        && decimal(one).compareTo(decimal(other)) == 0
         && NegativeZeros.is(one.numberValue()) == NegativeZeros.is(other.numberValue());
   }
 
-  /** A tree with sorted names and arrays, because a set may be written in any order. */
+  /** The value that a number has in JSON. A float would gain digits on its way through a double. */
+  private static BigDecimal decimal(JsonNode number) {
+    return number.isFloat() ? new BigDecimal(number.asText()) : number.decimalValue();
+  }
+
+  /**
+   * A {@linkplain #tree parsed} tree in a form that depends only on its values. Names and arrays
+   * are sorted, because a set may be written in any order. Integers become decimals without
+   * trailing zeros, like all other numbers, because 1.2345678E7 may be written again as 12345678.
+   */
   public static JsonNode ordered(JsonNode node) {
     if (node.isArray()) {
       List<JsonNode> elements = new ArrayList<>();
@@ -196,6 +207,8 @@ public final class StoredJson {
       node.properties().forEach(field -> fields.put(field.getKey(), ordered(field.getValue())));
       return TREES.createObjectNode().setAll(fields);
     }
-    return node;
+    return node.isIntegralNumber()
+        ? DecimalNode.valueOf(node.decimalValue().stripTrailingZeros())
+        : node;
   }
 }
