@@ -40,7 +40,7 @@ final class ExpireCommand extends KeyspaceCommand {
       names = "--idle-for",
       paramLabel = "TIME",
       converter = IdleTime.class,
-      description = "The least age of an idle stream's last event, such as 90d, 12h or 30s.")
+      description = "The least age of an idle stream's events, such as 90d, 12h or 30s.")
   private @Nullable Duration idleFor;
 
   @Option(

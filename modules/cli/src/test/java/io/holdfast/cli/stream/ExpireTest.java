@@ -28,6 +28,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import io.holdfast.workflows.expiry.ExpiryFinding.Deletion;
+import io.holdfast.workflows.expiry.StreamExpiry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -138,6 +139,30 @@ class ExpireTest {
     assertThat(node.append("Cart|1", 1)).isEqualTo(4);
     assertThat(Diary.ask(actor, new Diary.Write(1))).isEqualTo(3);
     assertThat(tool.run("verify").code()).isZero();
+  }
+
+  @Test
+  void keepsAStreamWhoseRecentEventPrecedesImportedOnes(@TempDir Path folder) throws Exception {
+    String old =
+        """
+        {"specversion":"1.0","id":"old","source":"shop","type":"Counted","data":"one","time":"%s"}
+        """
+            .formatted(Instant.now().minus(Duration.ofDays(100)));
+    String file = Files.writeString(folder.resolve("old.jsonl"), old).toString();
+    node.append("Basket|used", 1);
+    assertThat(
+            tool.run("stream", "import", file, "-y", "--default-stream=Basket|used", "--after=1")
+                .code())
+        .isZero();
+    assertThat(tool.run("stream", "import", file, "-y", "--default-stream=Basket|idle").code())
+        .isZero();
+
+    await(
+        StreamExpiry.of(node.system(), node.store())
+            .deletingIdle("Basket", Duration.ofDays(90))
+            .run());
+
+    assertThat(List.of("Basket|used", "Basket|idle")).map(this::rows).containsExactly(2L, 0L);
   }
 
   private DurableSubscription subscribe(String name, FeedFilter filter) {

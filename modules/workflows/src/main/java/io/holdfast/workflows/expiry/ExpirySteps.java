@@ -74,12 +74,29 @@ record ExpirySteps(
                                 : new Deletion(stream, from, to, isIdle)));
   }
 
+  /**
+   * An import may add old events after recent ones, so all events count. The last one is read
+   * first, because it shows nearly each stream that is in use.
+   */
   private CompletionStage<Boolean> isIdle(StreamInfo stream) {
     if (idle.isEmpty() || !idle.get().covers(stream.streamId())) {
       return completedFuture(false);
     }
+    Duration time = idle.get().time();
     return firstIn(stream.streamId(), stream.version(), stream.version())
-        .thenApply(last -> last.isPresent() && isOlder(last.get(), idle.get().time()));
+        .thenCompose(
+            last ->
+                last.isPresent() && isOlder(last.get(), time)
+                    ? areOlder(stream.streamId(), stream.version() - 1, time)
+                    : completedFuture(false));
+  }
+
+  private CompletionStage<Boolean> areOlder(String id, long to, Duration age) {
+    return journal
+        .currentEventsByPersistenceId(id, 1, to)
+        .filter(event -> !isOlder(event, age))
+        .runWith(Sink.<EventEnvelope>headOption(), system)
+        .thenApplyAsync(Optional::isEmpty, system.executionContext());
   }
 
   /** Asks the store again at the end, because the stream's actor may be deleting these events. */

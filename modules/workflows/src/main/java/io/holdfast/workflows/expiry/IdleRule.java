@@ -7,7 +7,7 @@ import io.holdfast.feed.FeedFilter;
 import java.time.Duration;
 import java.util.List;
 
-/** Ends the streams of an entity type whose last event is older than a time. */
+/** Ends the streams of an entity type whose events are all older than a time. */
 record IdleRule(String entityType, Duration time) {
   /** A process may wait for a year, and a key is owned for ever, without any further event. */
   private static final List<String> OF_WORKFLOWS =

@@ -78,9 +78,9 @@ public final class StreamExpiry {
   }
 
   /**
-   * Also deletes each stream of an entity type whose last event is older than a time, by the system
-   * clock. Reads do not count as use. A deletion expects the version of that event, so an append
-   * that comes first keeps the whole stream. Replaces an earlier such choice.
+   * Also deletes each stream of an entity type whose events are all older than a time, by the
+   * system clock. Reads do not count as use. A deletion expects the version of the last event, so
+   * an append that comes first keeps the whole stream. Replaces an earlier such choice.
    *
    * @param entityType such as {@code Cart} for {@code Cart|17}
    * @param time at least a second
