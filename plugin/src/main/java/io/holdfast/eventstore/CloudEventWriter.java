@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * 1.0 in JSON</a>, for other systems and for exports. The {@code subject} is the stream, and the
  * metadata becomes extension attributes.
  *
+ * <p>An event does not know its schema version, so an import takes its data for version 1, and
+ * upcasts it again. For a file that may be imported, use {@link CloudEventExport}.
+ *
  * <p>An event's id is unique only within its stream, and only while the stream remembers it. The
  * {@code source} therefore names the stream and the version: {@code holdfast:Order%7C17/3}. If the
  * metadata has another source, the {@code id} names them: {@code holdfast:Order%7C17/3/e1}.

@@ -102,9 +102,9 @@ public abstract class ForwardingEventStore implements EventStore {
   }
 
   /**
-   * Whether an {@link EventSearch} may read the delegate directly; false by default, which rejects
-   * the search. Return true only if this wrapper neither hides nor changes events when they are
-   * read.
+   * Whether an {@link EventSearch} or a {@link CloudEventExport} may read the delegate directly;
+   * false by default, which rejects them. Return true only if this wrapper neither hides nor
+   * changes events when they are read.
    */
   public boolean allowsSearch() {
     return false;

@@ -283,7 +283,9 @@ public final class Feed {
       return logged.apply(range);
     }
     Function<Tables, StreamGroups> groupsIn =
-        tables -> new StreamGroups(storage, tables, use, filter, settings.maxParallelReads());
+        tables ->
+            new StreamGroups(
+                storage, tables, use, filter::includesStream, settings.maxParallelReads());
     return Source.lazyCompletionStageSource(
             () ->
                 StreamReads.begin(storage, node, new StreamReads.Reader(range, filter, seen))

@@ -2,7 +2,6 @@
 package io.holdfast.cli.common;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.console.internal.cloudevents.PayloadTypes;
 import io.holdfast.console.internal.cloudevents.StoredForm;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventMetadata;
@@ -11,6 +10,7 @@ import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.EventRow.ActorEvent;
 import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
 import io.holdfast.internal.errors.DamageException;
+import io.holdfast.internal.eventstore.ImportedJson;
 import io.holdfast.internal.eventstore.MetadataJson;
 import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.serialization.CompressingEventSerializer;
@@ -70,8 +70,8 @@ public final class EventLines {
     // A compressed payload has its original content type in the parameter "content".
     String contentType =
         stored.isJson() ? stored.contentType() : stored.parameter("content").orElseThrow();
-    return cloudEvent(
-        row, data.id(), data.type(), payload, PayloadTypes.naming(contentType, metadata));
+    return writer.write(
+        ImportedJson.naming(contentType, event(row, data.id(), data.type(), payload, metadata)));
   }
 
   private ObjectNode asJsonOrBytes(EventRow row, EventData data) {
@@ -103,15 +103,19 @@ public final class EventLines {
 
   private ObjectNode cloudEvent(
       EventRow row, String id, String type, Object payload, EventMetadata metadata) {
-    return writer.write(
-        new StreamDomainEvent<>(
-            id,
-            row.persistenceId(),
-            type,
-            row.sequenceNr(),
-            row.timestampMillis(),
-            payload,
-            metadata,
-            row.tags()));
+    return writer.write(event(row, id, type, payload, metadata));
+  }
+
+  private static StreamDomainEvent<?> event(
+      EventRow row, String id, String type, Object payload, EventMetadata metadata) {
+    return new StreamDomainEvent<>(
+        id,
+        row.persistenceId(),
+        type,
+        row.sequenceNr(),
+        row.timestampMillis(),
+        payload,
+        metadata,
+        row.tags());
   }
 }

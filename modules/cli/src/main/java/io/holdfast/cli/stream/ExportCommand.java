@@ -5,13 +5,18 @@ import io.holdfast.cli.common.Answers;
 import io.holdfast.cli.common.AtLeastOne;
 import io.holdfast.cli.common.EventLines;
 import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.common.GracefulEnd;
 import io.holdfast.cli.common.LocalNode;
+import io.holdfast.cli.common.Plural;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.fence.StreamOwnership;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -20,10 +25,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "export",
     description =
-        "Prints the events of a stream as CloudEvents, one JSON object per line. `stream"
-            + " import` stores them again.")
+        "Prints the events of a stream as CloudEvents, one JSON object per line, or writes those"
+            + " of many streams to a folder. Encrypted payloads stay encrypted. `stream import`"
+            + " stores the events again.")
 final class ExportCommand extends OneStreamCommand {
   private static final Duration NO_TIMEOUT = Duration.ofDays(365);
+  private static final int MAX_SHOWN_IDS = 10;
 
   @Option(
       names = "--from",
@@ -39,6 +46,72 @@ final class ExportCommand extends OneStreamCommand {
       converter = AtLeastOne.class,
       description = "The last event (default: the last one of the stream).")
   private @Nullable Integer to;
+
+  @Option(
+      names = "--prefix",
+      description = "Exports all streams whose ids begin with ID; '' for all. Needs --out.")
+  private boolean isPrefix;
+
+  @Option(
+      names = "--id-file",
+      description = "Takes ID as a file with one id per line, and exports those. Needs --out.")
+  private boolean isIdFile;
+
+  @Option(
+      names = "--out",
+      paramLabel = "FOLDER",
+      description = "A new folder for the files. It appears only when the export is complete.")
+  private @Nullable Path out;
+
+  @Override
+  protected int run(KeyspaceReader keyspace) {
+    if (!isPrefix && !isIdFile && out == null) {
+      return super.run(keyspace);
+    } else if (isPrefix == isIdFile || out == null || from != 1 || to != null) {
+      throw new IllegalArgumentException(
+          "To export many streams, give --out and either --prefix or --id-file, without --from and --to.");
+    }
+    Path target = out;
+    Set<String> listed = isIdFile ? IdFile.read(id()) : Set.of();
+    try (LocalNode node = LocalNode.start(keyspace)) {
+      return GracefulEnd.run(node.reads()::stop, () -> exportMany(node, listed, target));
+    }
+  }
+
+  private int exportMany(LocalNode node, Set<String> listed, Path target) {
+    try (ExportFolder folder = new ExportFolder(target, ExportFolder.FULL_FILE_BYTES)) {
+      BulkExport export = new BulkExport(node, folder, this::tell);
+      Set<String> unknown = Set.of();
+      try {
+        if (isIdFile) {
+          unknown = export.addListed(listed);
+        } else {
+          export.addWithPrefix(id());
+        }
+      } catch (RuntimeException e) {
+        tell("Nothing was exported: the export is incomplete, so its files are deleted.");
+        throw e;
+      }
+      String keyspace = node.reads().keyspace().keyspace();
+      if (!unknown.isEmpty()) {
+        return absent(
+            "Nothing was exported: keyspace '%s' has no stream for %s in %s, such as '%s'. Correct or remove these lines."
+                .formatted(
+                    keyspace,
+                    Plural.of(unknown.size(), "id"),
+                    id(),
+                    String.join("', '", unknown.stream().limit(MAX_SHOWN_IDS).toList())));
+      } else if (export.events() == 0) {
+        return absent(
+            "Nothing was exported: keyspace '%s' has no events in the streams %s '%s'."
+                .formatted(keyspace, isIdFile ? "listed in" : "whose ids begin with", id()));
+      }
+      folder.complete();
+      BulkExport.Result result = export.result();
+      print(result, result::print);
+      return ExitCode.FINE;
+    }
+  }
 
   @Override
   int run(LocalNode node, StreamOwnership owner) {

@@ -21,7 +21,7 @@ abstract class OneStreamCommand extends KeyspaceCommand {
   }
 
   @Override
-  protected final int run(KeyspaceReader keyspace) {
+  protected int run(KeyspaceReader keyspace) {
     Optional<StreamOwnership> owner = new Reads(keyspace).owner(id);
     if (owner.isEmpty()) {
       return absent(

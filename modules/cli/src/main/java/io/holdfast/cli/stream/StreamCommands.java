@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 /** The commands about one stream. */
 @Command(
     name = "stream",
-    description = "Shows, exports or imports one stream, or accepts its loss.",
+    description = "Shows one stream or accepts its loss, and exports or imports streams.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {

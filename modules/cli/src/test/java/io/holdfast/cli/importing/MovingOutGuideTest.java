@@ -18,8 +18,14 @@ import io.holdfast.cli.importing.Account.Add;
 import io.holdfast.cli.importing.Account.Delete;
 import io.holdfast.cli.importing.Account.Read;
 import io.holdfast.cli.importing.Account.Save;
+import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.serialization.BinaryEventSerializer;
+import io.holdfast.serialization.CompositeEventSerializer;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.serialization.Upcaster;
 import io.holdfast.test.Patience;
 import io.holdfast.test.Postgres;
 import io.holdfast.test.Release;
@@ -28,6 +34,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -42,6 +49,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -192,20 +200,84 @@ class MovingOutGuideTest {
   }
 
   @Test
-  void exportsOneStream() throws Exception {
-    String arguments = block("sh", 1).replaceAll("^\\./holdfast | > .*\n|'", "");
-    Path file = write(settings);
+  void exportsAllStreamsAsStored() throws Exception {
+    Path files = folder.resolve("all-streams");
+    Map<String, String> values =
+        Map.of(
+            "''",
+            "",
+            "all-streams",
+            files.toString(),
+            "application.conf",
+            write(settings).toString());
     Tool.Result export =
         Tool.confirming(
-            Arrays.stream(arguments.split(" ", -1))
-                .map(word -> file.endsWith(word) ? file.toString() : word)
+            Arrays.stream(block("sh", 1).strip().split(" ", -1))
+                .skip(1)
+                .map(word -> values.getOrDefault(word, word))
                 .toList());
     assertThat(export.code()).as(export.err()).isZero();
-    assertThat(events(export.out())).containsExactly("Order|17 one", "Order|17 one");
+    assertThat(events(Files.readString(files.resolve("events-000001.jsonl"))))
+        .containsExactlyInAnyOrder("Order|17 one", "Order|17 one", "Order|18 one");
   }
 
   @Test
   void exportsAllStreams() throws Exception {
+    assertThat(events(export(holdfast.store(), holdfast)))
+        .containsExactlyInAnyOrder("Order|17 one", "Order|17 one", "Order|18 one");
+  }
+
+  record Posted(BigDecimal amount) {}
+
+  @Test
+  void anImportDoesNotUpcastTheExportAgain() throws Exception {
+    Upcaster toCents =
+        euros ->
+            List.of(
+                euros.next(
+                    euros.object().put("amount", 100 * euros.payload().get("amount").asLong())));
+    EventSerializer json =
+        JsonEventSerializer.lossless()
+            .register("Posted", Posted.class, 2)
+            .upcaster("Posted", 1, Set.of(), toCents)
+            .upcaster("WithoutClass", 1, Set.of("WithoutClass"), toCents)
+            .build();
+    EventSerializer binary =
+        BinaryEventSerializer.builder("text/plain")
+            .register(
+                "Noted",
+                String.class,
+                text -> text.getBytes(UTF_8),
+                bytes -> new String(bytes, UTF_8))
+            .build();
+    Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+    try (Application node = Application.start(CASSANDRA.config(), tool.keyspace())) {
+      EventStore store =
+          EventStore.builder(node.system())
+              .serializer(CompositeEventSerializer.of(json).with("text/plain", binary))
+              .start();
+      Map<String, Integer> fiveEuros = Map.of("amount", 5);
+      Patience.get(node.store().append(AppendEventInput.of("Account|1", "Posted", fiveEuros)));
+      Patience.get(
+          node.store().append(AppendEventInput.of("Account|1", "WithoutClass", fiveEuros)));
+      Patience.get(
+          store.append(AppendEventInput.of("Account|1", new Posted(new BigDecimal("12.50")))));
+      Patience.get(store.append(AppendEventInput.of("Account|1", "thanks")));
+
+      String renamed = export(store, node).replace("\"Account|", "\"Ledger|");
+      Path file = Files.writeString(folder.resolve("renamed.jsonl"), renamed);
+      Tool.Result imported = tool.run("stream", "import", file.toString(), "--yes");
+
+      assertThat(imported.code()).as(imported.err()).isZero();
+      assertThat(Patience.get(store.readStream("Ledger|1")).events())
+          .map(event -> event.payload().toString())
+          .containsExactly(
+              "Posted[amount=500]", "{\"amount\":500}", "Posted[amount=12.50]", "thanks");
+    }
+  }
+
+  /** Runs the page's {@code Export}. */
+  private String export(EventStore store, Application node) throws Exception {
     Release.compile(
         Files.writeString(folder.resolve("Export.java"), block("java", 0)), CLASS_PATH, folder);
     StringWriter out = new StringWriter();
@@ -217,14 +289,10 @@ class MovingOutGuideTest {
                   "all",
                   EventStore.class,
                   org.apache.pekko.actor.typed.ActorSystem.class,
-                  ObjectMapper.class,
                   Writer.class);
-      Patience.get(
-          (CompletionStage<?>)
-              all.invoke(null, holdfast.store(), holdfast.system(), new ObjectMapper(), out));
+      Patience.get((CompletionStage<?>) all.invoke(null, store, node.system(), out));
     }
-    assertThat(events(out.toString()))
-        .containsExactlyInAnyOrder("Order|17 one", "Order|17 one", "Order|18 one");
+    return out.toString();
   }
 
   private static void assertActorsGoOn(Config target, String queries) throws Exception {

@@ -326,7 +326,7 @@ public final class StreamsTable {
   /**
    * The rows of several streams, by their ids.
    *
-   * @param ids at least one, in the order of their tokens
+   * @param ids at least one; for a range, in the order of their tokens
    * @param asRange whether to read all streams from the first to the last one
    */
   public CompletionStage<Map<String, StreamOwnership>> read(List<String> ids, boolean asRange) {

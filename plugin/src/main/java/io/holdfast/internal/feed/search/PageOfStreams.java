@@ -44,7 +44,8 @@ final class PageOfStreams {
   }
 
   CompletionStage<SearchPage<EventRow>> read(Tables tables, ActorSystem system) {
-    return new StreamGroups(storage, tables, Use.byNode(), query.filter(), GROUP_SIZE)
+    return new StreamGroups(
+            storage, tables, Use.byNode(), query.filter()::includesStream, GROUP_SIZE)
         .read(begin.after())
         .mapConcat(group -> group)
         .mapAsync(GROUP_SIZE, this::settle)

@@ -3,7 +3,6 @@ package io.holdfast.internal.feed.start;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.Tables;
@@ -22,6 +21,7 @@ import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
@@ -71,11 +72,15 @@ public final class StreamGroups {
   private final CassandraStorage storage;
   private final Tables tables;
   private final FirstRows firstRows;
-  private final FeedFilter filter;
+  private final Predicate<String> filter;
   private final int maxPerGroup;
 
   public StreamGroups(
-      CassandraStorage storage, Tables tables, Use budgetUse, FeedFilter filter, int maxPerGroup) {
+      CassandraStorage storage,
+      Tables tables,
+      Use budgetUse,
+      Predicate<String> filter,
+      int maxPerGroup) {
     this.storage = storage;
     this.tables = tables;
     this.firstRows = tables.events().firstRows(budgetUse);
@@ -94,6 +99,30 @@ public final class StreamGroups {
         .mapAsync(GROUPS_IN_FLIGHT, this::readGroup);
   }
 
+  /** Those of the listed streams that exist, without a scan and whatever the filter says. */
+  public Source<List<Stream>, NotUsed> readListed(Iterable<String> distinctIds) {
+    return Source.unfoldAsync(distinctIds.iterator(), this::nextListed)
+        .mapAsync(GROUPS_IN_FLIGHT, this::readGroup);
+  }
+
+  private CompletionStage<Optional<Pair<Iterator<String>, Group>>> nextListed(
+      Iterator<String> rest) {
+    List<String> ids = new ArrayList<>();
+    for (int size = maxGroupSize(); ids.size() < size && rest.hasNext(); ) {
+      ids.add(rest.next());
+    }
+    return ids.isEmpty()
+        ? completedFuture(Optional.empty())
+        : StorageException.withoutEffect(tables.streams().read(ids, /* asRange= */ false))
+            .thenApply(
+                rows -> Optional.of(Pair.create(rest, new Group(rows, /* isDense= */ false))));
+  }
+
+  /** Follows the sizes of recent streams. */
+  private int maxGroupSize() {
+    return Math.min(maxPerGroup, firstRows.streamsAtOnce());
+  }
+
   private static CompletionStage<Optional<Pair<TableScan<StoredStream>, List<StoredStream>>>>
       nextPage(TableScan<StoredStream> scan) {
     return StorageException.withoutEffect(scan.next()) // A failure says that nothing was stored.
@@ -105,9 +134,9 @@ public final class StreamGroups {
   private List<Group> groups(List<StoredStream> page) {
     List<StoredStream> wanted =
         page.stream()
-            .filter(row -> row.owner().isPresent() && filter.includesStream(row.persistenceId()))
+            .filter(row -> row.owner().isPresent() && filter.test(row.persistenceId()))
             .toList();
-    int maxGroupSize = Math.min(maxPerGroup, firstRows.streamsAtOnce()); // by their recent sizes
+    int maxGroupSize = maxGroupSize();
     int groupCount = (wanted.size() + maxGroupSize - 1) / maxGroupSize;
     List<Group> groups = new ArrayList<>();
     for (int i = 0; i < groupCount; i++) {

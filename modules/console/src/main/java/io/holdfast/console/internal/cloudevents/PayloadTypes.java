@@ -34,7 +34,7 @@ public final class PayloadTypes {
             ByteString.fromArrayUnsafe(event.payload().binaryValue()));
       }
       return new SerializedPayload(
-          jsonType(event.metadata()).contentType(),
+          ImportedJson.declaredBy(event.metadata()).contentType(),
           ByteString.fromArrayUnsafe(Json.MAPPER.writeValueAsBytes(event.payload())));
     } catch (IOException e) {
       throw new IllegalArgumentException("its data cannot be stored: " + e.getMessage(), e);
@@ -51,17 +51,9 @@ public final class PayloadTypes {
         .map(Object::toString);
   }
 
-  /** Other systems also have types such as {@code text/xml}, or a URL as their {@code schema}. */
-  private static SerializedPayload jsonType(EventMetadata metadata) {
-    return declared(metadata)
-        .map(type -> new SerializedPayload(type, ByteString.emptyByteString()))
-        .filter(empty -> empty.isJson() && empty.problem().isEmpty())
-        .orElse(SerializedPayload.json(1, ByteString.emptyByteString()));
-  }
-
   /** The event for an append that keeps its schema version. */
   static NewEvent<?> toAppend(NewEvent<JsonNode> event) {
-    return jsonType(event.metadata()).schemaVersion() == 1 || isBinary(event)
+    return ImportedJson.declaredBy(event.metadata()).schemaVersion() == 1 || isBinary(event)
         ? event
         : new NewEvent<>(
             event.id(),
@@ -80,26 +72,11 @@ public final class PayloadTypes {
         .map(PayloadTypes::withContentType);
   }
 
-  /** An entry with another schema version gives way, because an import would believe it. */
-  public static EventMetadata naming(String storedType, EventMetadata metadata) {
-    return storedType.equals(SerializedPayload.JSON) && jsonType(metadata).schemaVersion() == 1
-        ? metadata
-        : metadata.with(Attributes.CONTENT_TYPE, storedType);
-  }
-
   private static StreamDomainEvent<?> withContentType(StreamDomainEvent<?> event) {
     if (!(event.payload() instanceof StoredPayload.OfStream stored)) {
       return event;
     }
     String type = stored.content().payload().contentType();
-    return new StreamDomainEvent<>(
-        event.id(),
-        event.streamId(),
-        event.type(),
-        event.version(),
-        event.timestamp(),
-        requireNonNull(stored.object()),
-        naming(type, event.metadata()),
-        event.tags());
+    return ImportedJson.naming(type, event.withPayload(requireNonNull(stored.object())));
   }
 }
