@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore;
 
+import io.holdfast.serialization.SerializedPayload;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -47,6 +49,18 @@ public interface Subjects {
         new UnsupportedOperationException(
             "%s cannot read the events of a subject; pass events(subject) on to the store's subjects()"
                 .formatted(getClass().getName())));
+  }
+
+  /**
+   * The {@linkplain EventStoreBuilder#redaction redacted form} that an append would store with a
+   * payload. Use it to keep a copy of an event that must outlive an erasure. Makes no request.
+   *
+   * @return as {@link EventStore#serializer} writes it; empty if the payload has no subject, or no
+   *     redacted form
+   * @throws RuntimeException if the serializer or one of the application's functions fails
+   */
+  default Optional<SerializedPayload> redactedForm(String type, Object payload) {
+    return Optional.empty();
   }
 
   /**

@@ -43,6 +43,7 @@ public final class DurableSubscriptionBuilder {
   private Optional<Duration> handlerTimeout = Optional.empty();
   private Optional<ErasureHandling.Callback> onErased = Optional.empty();
   private Optional<PositionLog> positionLog = Optional.empty();
+  private Optional<DeferredEvents> deferredEvents = Optional.empty();
   private Optional<Integer> checkpointEvents = Optional.empty();
   private boolean refusesSkipping;
   private boolean erasesInTransactions;
@@ -123,6 +124,15 @@ public final class DurableSubscriptionBuilder {
    */
   public DurableSubscriptionBuilder positionLog(PositionLog log) {
     positionLog = Optional.of(requireNonNull(log, "log"));
+    return this;
+  }
+
+  /**
+   * Makes {@code awaitHandled} also wait for the events that the handler has deferred. It has no
+   * effect on {@code awaitCaughtUp}, {@code awaitPassed} and the status.
+   */
+  public DurableSubscriptionBuilder deferredEvents(DeferredEvents events) {
+    deferredEvents = Optional.of(requireNonNull(events, "events"));
     return this;
   }
 
@@ -423,6 +433,7 @@ public final class DurableSubscriptionBuilder {
             store,
             refusesSkipping,
             positionLog,
+            deferredEvents,
             checkpointEvents);
     return new DurableSubscription(SubscriptionControl.start(system, consumer, from));
   }

@@ -16,6 +16,8 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
+import io.holdfast.serialization.SerializedPayload;
+import io.holdfast.serialization.TypedPayload;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +48,11 @@ public record StoreSubjects(
     return problem.isPresent()
         ? Source.failed(new RejectedException(ALL_STREAMS, problem.get()))
         : feed.eventsOf(subject);
+  }
+
+  @Override
+  public Optional<SerializedPayload> redactedForm(String type, Object payload) {
+    return encryption.redactedForm(new TypedPayload(type, payload));
   }
 
   /** An invalid id stands for a subject that could not be determined, and so has no key. */

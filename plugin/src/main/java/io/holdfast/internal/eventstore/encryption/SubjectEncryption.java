@@ -104,6 +104,14 @@ public final class SubjectEncryption {
             found -> new SubjectSerializer(frozen, frozen::subjectOf, frozen::redacted, found));
   }
 
+  /** The form that {@link #toWrite(Collection)} would store beside the ciphertext. */
+  public Optional<SerializedPayload> redactedForm(TypedPayload event) {
+    return WithheldFailures.call(
+        () ->
+            new FrozenPayloads(plain, List.of(event), subjectOf, redaction)
+                .redacted(event.type(), event.payload()));
+  }
+
   /** A serializer that reads these payloads. */
   public CompletionStage<EventSerializer> toRead(Collection<SerializedPayload> payloads) {
     Set<String> subjects = new HashSet<>();

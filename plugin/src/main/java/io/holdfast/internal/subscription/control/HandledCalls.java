@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.subscription.DeferredEvents;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
@@ -81,12 +82,21 @@ final class HandledCalls {
   CompletionStage<Void> await(List<? extends StreamDomainEvent<?>> appended, Duration timeout) {
     check(timeout);
     Optional<AwaitedEvents> events = AwaitedEvents.of(appended, storedFilter);
-    return events.isEmpty() ? completedFuture(null) : await(events.get().in(generation), timeout);
+    return events.isEmpty()
+        ? completedFuture(null)
+        : awaitStored(events.get().in(generation), timeout, consumer.deferredEvents());
   }
 
-  /** Waits for events that are known to be stored, so their stream's version need not be read. */
+  /** Waits until the subscription has passed stored events, even if its handler defers them. */
   CompletionStage<Void> await(AwaitedEvents events, Duration timeout) {
-    return submit(events, timeout, /* isWanted= */ true, () -> completedFuture(events.toVersion()));
+    return awaitStored(events, timeout, Optional.empty());
+  }
+
+  /** The events are known to be stored, so their stream's version need not be read. */
+  private CompletionStage<Void> awaitStored(
+      AwaitedEvents events, Duration timeout, Optional<DeferredEvents> deferred) {
+    return submit(
+        events, timeout, /* isWanted= */ true, deferred, () -> completedFuture(events.toVersion()));
   }
 
   /** Waits for an event, after a check that it is stored. */
@@ -98,7 +108,12 @@ final class HandledCalls {
     }
     var event = new AwaitedEvents(streamId, version, version, /* recordedAtMillis= */ 0);
     boolean isWanted = consumer.filter().includesStream(streamId);
-    return submit(event.in(generation), timeout, isWanted, () -> streamVersion(streamId, version));
+    return submit(
+        event.in(generation),
+        timeout,
+        isWanted,
+        consumer.deferredEvents().filter(any -> isWanted),
+        () -> streamVersion(streamId, version));
   }
 
   /** Only a linearizable read can tell that an event is not stored. */
@@ -129,6 +144,7 @@ final class HandledCalls {
       AwaitedEvents events,
       Duration timeout,
       boolean isWanted,
+      Optional<DeferredEvents> deferred,
       Supplier<CompletionStage<Long>> streamVersion) {
     if (isWanted && waiting.size() >= MAX_CALLS) {
       String details =
@@ -146,10 +162,59 @@ final class HandledCalls {
     if (ended.isDone()) {
       failAsStopped.run();
     }
-    passOnIfStored(new WaitingCalls.Call(events, timeout, result), isWanted, streamVersion.get());
+    CompletableFuture<Void> passed =
+        deferred.map(it -> untilPassed(it, events, timeout, result)).orElse(result);
+    passOnIfStored(new WaitingCalls.Call(events, timeout, passed), isWanted, streamVersion.get());
     clocks.onTimeout(
-        result, timeout.plus(GRACE), () -> result.completeExceptionally(noActor(events, timeout)));
+        result,
+        timeout.plus(GRACE),
+        () ->
+            result.completeExceptionally(
+                passed.isDone()
+                    ? stillDeferred(
+                        events, timeout, "the handler may have deferred it, and gave no answer")
+                    : noActor(events, timeout)));
     return afterLeaving(result, failAsStopped);
+  }
+
+  /**
+   * Returns a future for the subscription's part of a wait. The handler gets the rest of the time.
+   */
+  private CompletableFuture<Void> untilPassed(
+      DeferredEvents deferred,
+      AwaitedEvents events,
+      Duration timeout,
+      CompletableFuture<Void> result) {
+    Clocks.Moment began = clocks.now();
+    CompletableFuture<Void> passed = new CompletableFuture<>();
+    var unused =
+        passed
+            .thenCompose(
+                done ->
+                    deferred.await(
+                        events.streamId(),
+                        events.fromVersion(),
+                        events.toVersion(),
+                        clocks.remaining(timeout, began)))
+            .whenComplete(
+                (cause, failure) -> {
+                  if (failure != null) {
+                    Throwable thrown = Stages.unwrap(failure);
+                    result.completeExceptionally(
+                        thrown instanceof NotHandledException
+                            ? thrown
+                            : unavailable(events, thrown));
+                  } else if (cause.isPresent()) {
+                    result.completeExceptionally(stillDeferred(events, timeout, cause.get()));
+                  } else {
+                    result.complete(null);
+                  }
+                });
+    return passed;
+  }
+
+  private NotHandledException stillDeferred(AwaitedEvents events, Duration timeout, String cause) {
+    return WaitingCalls.timedOut(consumer.name(), events, timeout, State.RUNNING, null, cause);
   }
 
   /** The caller learns the result only when its call no longer counts against the limit. */

@@ -2,6 +2,7 @@
 package io.holdfast.internal.subscription.handler;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.subscription.DeferredEvents;
 import io.holdfast.eventstore.subscription.PositionLog;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
@@ -21,6 +22,7 @@ public record EventConsumer(
     EventStore store,
     boolean refusesSkipping,
     Optional<PositionLog> positionLog,
+    Optional<DeferredEvents> deferredEvents,
     Optional<Integer> checkpointEvents) {
   public EventConsumer(
       String name, int instances, FeedFilter filter, EventHandling handling, EventStore store) {
@@ -32,6 +34,7 @@ public record EventConsumer(
         store,
         /* refusesSkipping= */ false,
         /* positionLog= */ Optional.empty(),
+        /* deferredEvents= */ Optional.empty(),
         /* checkpointEvents= */ Optional.empty());
   }
 

@@ -110,6 +110,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
             history.log.store(machine, isNewBuild),
             /* refusesSkipping= */ false,
             /* positionLog= */ Optional.empty(),
+            /* deferredEvents= */ Optional.empty(),
             history.checkpointEvents.filter(any -> history.bug != PlantedBug.IGNORES_OWN_BOUND));
     this.local =
         new LocalSubscription(
