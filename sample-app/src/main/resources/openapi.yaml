@@ -429,7 +429,7 @@ paths:
         - *manager
         - { name: id, in: path, required: true, schema: { type: string } }
       responses:
-        "200": { description: "`ended` and `messages`. `complete` is false if only the end of its stream was read." }
+        "200": { description: "`ended`, `messages`, and the `waitingEvents` with what each `waitsFor`. `complete` is false if only the end of its stream was read." }
         default: { $ref: "#/components/responses/Problem" }
   /api/store:
     get:

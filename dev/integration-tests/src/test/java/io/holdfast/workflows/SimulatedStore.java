@@ -52,7 +52,9 @@ final class SimulatedStore {
     SKIPS_LOST_STEPS,
     SKIPS_LOST_DEADLINES,
     FORGETS_TIMED_REFUSALS,
-    EVENTS_OVERTAKE_DEADLINES
+    EVENTS_OVERTAKE_DEADLINES,
+    OUTAGES_DELAY_CHAINS,
+    EVENTS_WAIT_FOR_LATER_COMMANDS
   }
 
   private final EventStore store;
@@ -111,7 +113,12 @@ final class SimulatedStore {
   private Object withBug(Object input) {
     if (input instanceof AppendToStreams all) {
       List<AppendBatchInput> batches = new ArrayList<>();
-      for (AppendBatchInput batch : all.batches()) {
+      for (AppendBatchInput given : all.batches()) {
+        var batch =
+            new AppendBatchInput(
+                given.streamId(),
+                given.events().stream().<NewEvent<?>>map(this::withWrongLag).toList(),
+                given.expectedVersion());
         boolean isUnchecked =
             bug == Bug.ACCEPTS_WITHOUT_THE_PROCESS && batch.streamId().contains(".process|");
         batches.add(isUnchecked ? batch.withExpectedVersion(ExpectedVersion.any()) : batch);
@@ -128,6 +135,16 @@ final class SimulatedStore {
       return new AppendBatchInput(batch.streamId(), events, batch.expectedVersion());
     }
     return input;
+  }
+
+  private NewEvent<?> withWrongLag(NewEvent<?> event) {
+    return switch (bug) {
+      case OUTAGES_DELAY_CHAINS ->
+          event.withMetadata(event.metadata().with("deliveryLagMillis", 0));
+      case EVENTS_WAIT_FOR_LATER_COMMANDS ->
+          event.withMetadata(event.metadata().with("deliveryLagMillis", Integer.MAX_VALUE));
+      default -> event;
+    };
   }
 
   private Stream<NewEvent<?>> withBug(NewEvent<?> event) {

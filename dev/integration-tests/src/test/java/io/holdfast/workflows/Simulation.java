@@ -71,6 +71,7 @@ final class Simulation {
     1_000, MINUTE, 40 * MINUTE, 600 * MINUTE, 10_000 * MINUTE, 2_000_000 * MINUTE
   };
   private static final int TRIPS = 6;
+  private static final int LINKS = 2;
   private static final int STEPS = 300;
   private static final int MAX_FROZEN = 3;
   private static final int MAX_TURNS = 2_000;
@@ -95,7 +96,19 @@ final class Simulation {
               Pinged.class,
               (step, ping) -> step.state() ? step.record(new Noted("ping")) : step)
           .onDeadline(Tick.class, (step, tick) -> step.record(new Noted("tick")))
-          .onRefused(Doors.Visit.class, (step, refusal) -> step.record(new Noted("refused")));
+          .onRefused(
+              Doors.Visit.class, (step, refusal) -> link(step.record(new Noted("refused")), 1))
+          .onAccepted(Doors.Visit.class, Simulation::goOn);
+
+  /** The answer to the first command begins a chain. */
+  private static Step<Boolean, Noted> goOn(Step<Boolean, Noted> step, Doors.Visit answered) {
+    int number = step.sourceId().equals("lockable") ? 0 : Integer.parseInt(answered.visitor());
+    return number == LINKS ? step.record(new Noted("chained")) : link(step, number + 1);
+  }
+
+  private static Step<Boolean, Noted> link(Step<Boolean, Noted> step, int number) {
+    return step.send("chain" + step.processId(), new Doors.Visit(String.valueOf(number)));
+  }
 
   private static Step<Boolean, Noted> begin(Step<Boolean, Noted> step, Begun begun) {
     Duration delay = Duration.ofMillis(begun.delayMillis());
@@ -493,11 +506,12 @@ final class Simulation {
     for (String trip : begunAt.keySet()) {
       if (!effects(trip).equals(expectedEffects(trip))) {
         violations.add(
-            "trip %s has begun, ticked, got timed and other answers, and pings: %s"
+            "trip %s has begun, ticked, got timed and other answers, chained, and pings: %s"
                 .formatted(trip, effects(trip)));
       }
       if (!hasSkew) {
         checkOrder(trip);
+        checkChain(trip);
       }
     }
     if (noted("old", "begun") > 0) {
@@ -522,6 +536,38 @@ final class Simulation {
     }
   }
 
+  /**
+   * Whatever the faults, a ping follows a chain that began a minute before it. A ping of the
+   * chain's first millisecond precedes its end, if it has begun to wait before the first link is
+   * declared.
+   */
+  private void checkChain(String trip) {
+    List<Object> steps =
+        feed.stream()
+            .filter(event -> event.streamId().equals("Trip.process|" + trip))
+            .<Object>map(StreamDomainEvent::payload)
+            .takeWhile(payload -> !payload.equals(new Noted("chained")))
+            .toList();
+    long begun = begunAt.get(trip);
+    long before = steps.stream().filter(new Noted("ping")::equals).count();
+    long waitingEarly =
+        steps.stream()
+            .dropWhile(payload -> !payload.equals(new Noted("begun")))
+            .takeWhile(payload -> !payload.equals(new Doors.Visit("1")))
+            .filter(
+                it ->
+                    it instanceof WorkflowEvent.ProcessCommandQueued queued
+                        && queued.target().isEmpty())
+            .count();
+    if (before > pingsOf(trip).stream().filter(at -> at < begun + MINUTE).count()
+        || before
+            < Math.min(waitingEarly, pingsOf(trip).stream().filter(at -> at == begun).count())) {
+      violations.add(
+          "trip %s of %s has %s of the pings %s before the end of its chain"
+              .formatted(trip, begun, before, pingsOf(trip)));
+    }
+  }
+
   /** They are in the process's queue, whose order {@link #checkOrder} checks. */
   private int waitingPings(String trip) {
     Set<String> ids = new HashSet<>();
@@ -543,11 +589,12 @@ final class Simulation {
         noted(trip, "tick"),
         timedAnswers(trip),
         answers(trip),
+        noted(trip, "chained"),
         noted(trip, "ping"));
   }
 
   private List<Long> expectedEffects(String trip) {
-    return List.of(1L, 1L, 1L, 1L, (long) pingsOf(trip).size());
+    return List.of(1L, 1L, 1L, 1L, 1L, (long) pingsOf(trip).size());
   }
 
   private List<Long> pingsOf(String trip) {

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.PositionLog;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter.SliceRange;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.workflows.Doors;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -74,7 +76,10 @@ class StoredFormTest {
                 () -> {})
             .inputs;
     await(
-        await(inputs.offer(List.of(event), await(FormerMarks.readFirst(store, "Ring"))))
+        await(
+                inputs.offer(
+                    List.of(new FeedEvent(event, FeedOffset.beginning(), true)),
+                    await(FormerMarks.readFirst(store, "Ring"))))
             .take(event));
 
     assertThat(stored("Ring.process|1"))

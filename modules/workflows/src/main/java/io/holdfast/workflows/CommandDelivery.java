@@ -33,7 +33,11 @@ import java.util.function.Supplier;
  * command has no effect.
  */
 record CommandDelivery(
-    ProcessStreams processes, Targets targets, Refusals refusals, InstantSource clock) {
+    ProcessManager<?, ?> manager,
+    ProcessStreams processes,
+    Targets targets,
+    Refusals refusals,
+    InstantSource clock) {
 
   private CommandService<Object, ?, ?> serviceOf(StoredMessage command) {
     return targets.serviceFor(command.event().payload().getClass());
@@ -49,7 +53,8 @@ record CommandDelivery(
         .inTransaction(accepted)
         .and(serviceOf(command).command(target, payload).withSharedCommit())
         .withId(command.id())
-        .withMetadata(command.metadata())
+        .withMetadata(
+            needsTiming(command, accepted) ? command.metadata() : command.untimedMetadata())
         .tryCommit(
             byStream -> subjects.addAll(byStream.getOrDefault(targets.streamOf(command), Set.of())))
         .handle(
@@ -64,6 +69,16 @@ record CommandDelivery(
                         && StageFailures.unwrap(failure) instanceof StreamClosedException
                     ? sendAlone(command)
                     : failedFuture(failure));
+  }
+
+  /**
+   * The target's events get the transaction's metadata, too. So it has the {@link VirtualTime} only
+   * if the time of a follow-up command can depend on it.
+   */
+  private boolean needsTiming(StoredMessage command, Answer accepted) {
+    return accepted.input().filter(manager::reactsTo).isPresent()
+        || (manager.reactsToAnswers()
+            && command.start().filter(it -> it.lagMillis() > 0).isPresent());
   }
 
   /** The answer to a timed command is no input. */
@@ -113,7 +128,7 @@ record CommandDelivery(
     Supplier<CompletionStage<?>> send =
         () ->
             serviceOf(command)
-                .tryHandleOnce(target, command.id(), event.payload(), command.metadata());
+                .tryHandleOnce(target, command.id(), event.payload(), command.untimedMetadata());
     return processes
         .formerOffers
         .isSettled(event)

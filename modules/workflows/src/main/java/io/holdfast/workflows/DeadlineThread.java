@@ -158,9 +158,11 @@ final class DeadlineThread {
     FeedOffset now = await(wheel.store().findOffset(FeedOffset.now()));
     CompletableFuture<Done> feed = followSlots(own, now, feedEnd);
     ReadyCheck readyCheck = new ReadyCheck();
+    CopySweep sweep = new CopySweep(engine, host, wheel::nowMillis);
     while (host.firesDeadlines()) {
       readyCheck.poll();
       alarm.poll(watermark);
+      sweep.poll();
       if (feed.isDone()) {
         await(feed); // Throws if the feed has failed.
         throw new IllegalStateException("the feed has ended");

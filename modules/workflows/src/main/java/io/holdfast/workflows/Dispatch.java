@@ -101,10 +101,9 @@ record Dispatch(Engine engine, TimingWheel wheel, Host host) implements FeedBatc
     }
 
     private CompletionStage<Inputs.Batch> offer(List<FeedEvent> items) {
-      List<StreamDomainEvent<?>> events =
+      List<FeedEvent> events =
           items.stream()
-              .<StreamDomainEvent<?>>map(FeedEvent::event)
-              .filter(it -> engine.routing.ownerOf(it.streamId()).isEmpty())
+              .filter(it -> engine.routing.ownerOf(it.event().streamId()).isEmpty())
               .toList();
       return orPark(host.throughOutages(() -> engine.inputs.offer(events, marks)));
     }
@@ -112,7 +111,8 @@ record Dispatch(Engine engine, TimingWheel wheel, Host host) implements FeedBatc
     private CompletionStage<?> handleEach(List<FeedEvent> events, Inputs.Batch inputs) {
       try {
         return FeedBatchHandler.parallel(item -> orPark(handleOne(item.event(), inputs)))
-            .handle(events);
+            .handle(events)
+            .thenCompose(done -> host.throughOutages(inputs::finish));
       } catch (Exception e) {
         return failedFuture(e);
       }

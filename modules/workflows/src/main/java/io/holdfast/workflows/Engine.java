@@ -22,6 +22,7 @@ final class Engine {
   final ProcessQueues queues;
   final ProgressLog log;
   final Inputs inputs;
+  final InputCopies copies;
 
   private final FailedMessages failed;
   private final Optional<Retention> retention;
@@ -46,10 +47,11 @@ final class Engine {
     this.start = new FormerMarks(manager, routing, host);
     this.processes = new ProcessStreams(manager, routing.processes(), targets);
     this.refusals = new Refusals(manager, processes, store, targets);
-    CommandDelivery delivery = new CommandDelivery(processes, targets, refusals, clock);
+    CommandDelivery delivery = new CommandDelivery(manager, processes, targets, refusals, clock);
     this.log = new ProgressLog(manager.storedName(), store);
     Discards discards = new Discards(host, start, log, wheel, this::deadlineIn);
-    WaitingInputs waiting = new WaitingInputs(routing, processes);
+    this.copies = new InputCopies(routing, host.executor());
+    WaitingInputs waiting = new WaitingInputs(routing, processes, copies, new VirtualTime(clock));
     this.outbox = new Outbox(processes, delivery, start, discards, waiting, host, worked);
     this.failed = new FailedMessages(manager);
     this.queues =

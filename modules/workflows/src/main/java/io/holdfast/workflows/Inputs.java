@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.workflows.Arrivals.Routed;
 import java.util.LinkedHashMap;
@@ -12,10 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -30,6 +29,9 @@ final class Inputs {
   /** Takes the events of a batch whose offers are stored. */
   interface Batch {
     CompletionStage<?> take(StreamDomainEvent<?> event);
+
+    /** Must succeed before the events count as handled. */
+    CompletionStage<?> finish();
   }
 
   private final ProcessManager<?, ?> manager;
@@ -64,7 +66,14 @@ final class Inputs {
   }
 
   /** Finds the processes of some events, and stores the offers with one append. */
-  CompletionStage<Batch> offer(List<StreamDomainEvent<?>> events, FormerMarks.Marks marks) {
+  CompletionStage<Batch> offer(List<FeedEvent> items, FormerMarks.Marks marks) {
+    List<StreamDomainEvent<?>> events =
+        items.stream().<StreamDomainEvent<?>>map(FeedEvent::event).toList();
+    return offer(events, marks, new Arrivals.Batch(items, host));
+  }
+
+  private CompletionStage<Batch> offer(
+      List<StreamDomainEvent<?>> events, FormerMarks.Marks marks, Arrivals.Batch shared) {
     Map<String, Routed> routed = new LinkedHashMap<>();
     events.forEach(
         event -> route(event, marks).ifPresent(it -> routed.putIfAbsent(Offer.idOf(event), it)));
@@ -72,21 +81,30 @@ final class Inputs {
     Function<Routed, ProcessStreams.Seen> processOf =
         it -> requireNonNull(seen.get(it.processId()));
     Set<String> fresh = ConcurrentHashMap.newKeySet();
-    AtomicReference<CompletableFuture<?>> sharedTime = new AtomicReference<>();
-    Supplier<CompletableFuture<?>> timeIsUp =
-        () ->
-            requireNonNull(
-                sharedTime.updateAndGet(begun -> begun == null ? host.answeringTime() : begun));
     Batch batch =
-        event -> {
-          String id = Offer.idOf(event);
-          Routed it = routed.get(id);
-          if (it == null) {
-            return completedFuture(false);
+        new Batch() {
+          @Override
+          public CompletionStage<?> take(StreamDomainEvent<?> event) {
+            String id = Offer.idOf(event);
+            Routed it = routed.get(id);
+            if (it == null || shared.isWaiting(it.processId(), id)) {
+              return completedFuture(false);
+            }
+            ProcessState<?> before = processOf.apply(it).state();
+            if (!before.commands().isEmpty()
+                && before.awaits(processes.envelopeId(it.processId(), id))) {
+              shared.addWaiting(it.processId(), event); // A crash may have prevented its copy.
+            } else if (fresh.contains(id)) {
+              return takeFresh(
+                  it, processOf.apply(it), () -> runFrom(id, routed, fresh), marks, shared);
+            }
+            return processes.confirm(it.processId());
           }
-          return fresh.contains(id)
-              ? take(it, processOf.apply(it), timeIsUp, marks)
-              : processes.confirm(it.processId());
+
+          @Override
+          public CompletionStage<?> finish() {
+            return arrivals.copyWaiting(shared);
+          }
         };
     return Loop.together(
             routed.values().stream().map(Routed::processId).distinct().toList(),
@@ -145,19 +163,51 @@ final class Inputs {
                     : completedFuture(isFresh));
   }
 
-  private CompletionStage<?> take(
+  /** An event, and the next ones of its stream as long as they are fresh and go to its process. */
+  private static List<StreamDomainEvent<?>> runFrom(
+      String inputId, Map<String, Routed> routed, Set<String> fresh) {
+    Routed first = requireNonNull(routed.get(inputId));
+    return routed.entrySet().stream()
+        .dropWhile(it -> !it.getKey().equals(inputId))
+        .filter(it -> it.getValue().event().streamId().equals(first.event().streamId()))
+        .takeWhile(
+            it ->
+                fresh.contains(it.getKey()) && it.getValue().processId().equals(first.processId()))
+        .<StreamDomainEvent<?>>map(it -> it.getValue().event())
+        .toList();
+  }
+
+  private CompletionStage<?> takeFresh(
       Routed it,
       ProcessStreams.Seen process,
-      Supplier<CompletableFuture<?>> timeIsUp,
-      FormerMarks.Marks marks) {
+      Supplier<List<StreamDomainEvent<?>>> run,
+      FormerMarks.Marks marks,
+      Arrivals.Batch shared) {
     return arrivals
-        .take(it, process, timeIsUp)
+        .take(it, process, run, shared)
+        .thenApply(done -> true)
         .exceptionallyCompose(
             failure ->
                 StageFailures.unwrap(failure) instanceof ProcessDecider.OutdatedException
-                    ? offer(List.of(it.event()), marks)
+                    ? offer(
+                            shared.isBlocked(it.processId()) ? run.get() : List.of(it.event()),
+                            marks,
+                            shared)
                         .thenCompose(again -> again.take(it.event()))
                         .thenApply(done -> true)
                     : failedFuture(failure));
+  }
+
+  /** The recent offers of some events, for a caller that can no longer read these. */
+  CompletionStage<List<Offer>> offersOf(String streamId, long fromVersion, long toVersion) {
+    return recent
+        .catchUp()
+        .thenApply(
+            done ->
+                recent.matching(
+                    it ->
+                        it.streamId().equals(streamId)
+                            && fromVersion <= it.version()
+                            && it.version() <= toVersion));
   }
 }

@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Answers questions about a manager from its streams, so that each node can. */
-record Inspection(Engine engine, TimingWheel wheel) {
+record Inspection(String storedName, Engine engine, TimingWheel wheel) {
   static final int MAX_PAGE = 1_000;
 
   private static final Comparator<LateDeadline> ORDER =
@@ -65,6 +65,20 @@ record Inspection(Engine engine, TimingWheel wheel) {
                         .toList(),
                     refusals))
         .thenApply(Optional::of);
+  }
+
+  CompletionStage<List<WaitingEvent>> waitingEvents(String id) {
+    Attempts attempts =
+        new Attempts(storedName, wheel.store(), event -> Optional.of(event.payload()), id::equals);
+    return engine
+        .processes
+        .load(id)
+        .thenCompose(
+            state ->
+                state.hasWaitingInput()
+                    ? engine.processes.messages.toCome(id, state, engine.start)
+                    : completedFuture(List.of()))
+        .thenCompose(open -> WaitReasons.of(open, attempts));
   }
 
   /** A slot keeps an entry for a while after it is done, so its process is asked about each. */

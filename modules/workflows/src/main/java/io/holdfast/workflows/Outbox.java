@@ -10,19 +10,28 @@ import io.holdfast.workflows.WorkflowEvent.ProcessCommandQueued;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Delivers the messages that {@link ProcessQueues} picks. Each call may be repeated at any time,
- * also by several nodes at once. Thread-safe.
+ * Delivers the messages that a {@link QueueRun} picks, and limits how many calls run at a time.
+ * Each call may be repeated at any time, also by several nodes at once. A stage completes with
+ * false if its work must wait, and the caller must come back. Thread-safe.
  *
- * <p>A stage completes with false if its work must wait, and the caller must come back.
+ * <p>A timed message that fails is retried by its timer. An untimed command, or a waiting event,
+ * must be parked instead. Only the subscription can park, and only an event. So a failure takes
+ * this path:
  *
- * <p>Commands are sent beside the subscription, but only the subscription can park. So a command
- * that fails gets a memo in its process's stream, and the subscription {@linkplain #sendFor sends
- * it} for that memo. Later commands wait. If the subscription has passed the memo and the command
- * has no answer, an operator has discarded it. Earlier releases sent each command for its envelope,
- * so their envelopes count as such memos.
+ * <ol>
+ *   <li>{@link #send} fails, and appends a <em>memo</em> of that to the process's stream. From then
+ *       on, it does not try that command, and later commands wait.
+ *   <li>The subscription gets the memo, and calls {@link #sendFor}, which tries again. If that
+ *       keeps failing, the subscription parks the memo. A replay calls it again.
+ *   <li>If the subscription has passed the memo and the command still has no answer, an operator
+ *       has discarded it. {@link #send} then stores the answer that the operator has meant.
+ * </ol>
+ *
+ * <p>Earlier releases sent each command for its envelope, so their envelopes count as memos.
  */
 final class Outbox {
   /** Calls that wait for their process do not count, and all sends to one target count as one. */
@@ -39,6 +48,7 @@ final class Outbox {
   private final FormerMarks start;
   private final Discards discards;
   private final WaitingInputs waiting;
+  private final VirtualTime times;
   private final Host host;
   private final Runnable worked;
   private final Lanes calls;
@@ -48,7 +58,11 @@ final class Outbox {
   /**
    * @param memo the version at which the subscription sends the command; 0 if it does not
    */
-  record Open(StoredMessage command, long memo) {}
+  record Open(StoredMessage command, long memo) {
+    boolean precedes(long eventMillis) {
+      return VirtualTime.precedes(command, eventMillis);
+    }
+  }
 
   Outbox(
       ProcessStreams processes,
@@ -63,6 +77,7 @@ final class Outbox {
     this.start = start;
     this.discards = discards;
     this.waiting = waiting;
+    this.times = waiting.times();
     this.host = host;
     this.worked = worked;
     this.calls = new Lanes(MAX_CALLS, host.executor());
@@ -135,8 +150,13 @@ final class Outbox {
 
   CompletionStage<Boolean> send(List<Open> commands, BooleanSupplier goesOn) {
     return Loop.allPass(
-        commands,
-        it -> it.memo() == 0 ? sendOrRecordFailure(it.command(), goesOn) : answerIfPassed(it));
+        commands, it -> sendOrRecordFailure(it, () -> deliver(it.command(), goesOn)));
+  }
+
+  /** Like {@link #send}, for a waiting event; see {@link WaitingInputs#deliver}. */
+  CompletionStage<Boolean> take(Open input, List<StoredMessage> followers, long knownLength) {
+    return sendOrRecordFailure(
+        input, () -> answering(input.command(), it -> waiting.deliver(it, followers, knownLength)));
   }
 
   private CompletionStage<Boolean> answerIfPassed(Open open) {
@@ -148,52 +168,58 @@ final class Outbox {
   private CompletionStage<Boolean> answerDiscarded(Open open) {
     return discards
         .addDeadlinesBehind(open.command(), open.memo())
-        .thenCompose(
-            added ->
-                open.command().isWaitingInput()
-                    ? waiting.giveUp(open.command(), "an operator has discarded it")
-                    : answerAsMeant(open));
+        .thenCompose(added -> times.measure(open.command(), it -> answerAsMeant(it, open.memo())));
   }
 
-  private CompletionStage<Boolean> answerAsMeant(Open open) {
+  private CompletionStage<Boolean> answerAsMeant(StoredMessage command, long memo) {
+    if (command.isWaitingInput()) {
+      return waiting.giveUp(command, "an operator has discarded it");
+    }
     return discards
-        .meaningOf(open.command(), open.memo())
+        .meaningOf(command, memo)
         .thenCompose(
             meaning ->
                 switch (meaning) {
-                  case REFUSED -> delivery.refuseDiscarded(open.command());
-                  case NEVER_MIND -> processes.drop(open.command());
+                  case REFUSED -> delivery.refuseDiscarded(command);
+                  case NEVER_MIND -> processes.drop(command);
                 });
   }
 
   private CompletionStage<Boolean> sendOrRecordFailure(
-      StoredMessage command, BooleanSupplier goesOn) {
+      Open open, Supplier<CompletionStage<Boolean>> send) {
+    if (open.memo() > 0) {
+      return answerIfPassed(open);
+    }
     return counted(
-        StageFailures.<Boolean>caught(() -> deliver(command, goesOn))
+        StageFailures.caught(send)
             .exceptionallyCompose(
                 failure ->
                     StageFailures.isOutage(failure)
                         ? failedFuture(failure)
-                        : processes.recordFailure(command).thenApply(recorded -> false)));
+                        : processes.recordFailure(open.command()).thenApply(recorded -> false)));
   }
 
   private CompletionStage<Boolean> deliver(StoredMessage message, BooleanSupplier goesOn) {
     if (message.isWaitingInput()) {
-      return limited(() -> waiting.deliver(message));
+      return answering(message, it -> waiting.deliver(it, List.of(), /* knownLength= */ 0));
     } else if (message.isGone()) {
-      return limited(
-          () ->
-              message.target().isEmpty() ? processes.drop(message) : delivery.refuseGone(message));
+      return answering(
+          message, message.target().isEmpty() ? processes::drop : delivery::refuseGone);
     } else if (message.target().isEmpty()) {
-      return message.withheld(() -> limited(() -> processes.take(message)));
+      return message.withheld(() -> answering(message, processes::take));
     }
     Supplier<CompletionStage<Boolean>> send =
-        () -> unlessOver(goesOn, () -> delivery.send(message));
+        () -> unlessOver(goesOn, () -> times.measure(message, delivery::send));
     return message.withheld(
         () -> {
           String target = delivery.targets().streamOf(message);
           return byStream.run(target, () -> callsByStream.run(target, send));
         });
+  }
+
+  private CompletionStage<Boolean> answering(
+      StoredMessage message, Function<StoredMessage, CompletionStage<Boolean>> call) {
+    return limited(() -> times.measure(message, call));
   }
 
   private CompletionStage<Boolean> counted(CompletionStage<Boolean> write) {

@@ -53,8 +53,7 @@ final class ProcessDecider<S, E>
       implements Call {}
 
   /** Makes an event one of the {@link WaitingInputs}. */
-  record Postpone(String processId, String inputId, Consumer<ProcessState<?>> check)
-      implements Call {}
+  record Postpone(String envelopeId, Consumer<ProcessState<?>> check) implements Call {}
 
   /** Takes an event that has waited, and answers its envelope. */
   record Resume(String envelopeId, Take take) implements Call {}
@@ -175,8 +174,8 @@ final class ProcessDecider<S, E>
       return List.of();
     }
     call.check().accept(state);
-    String id = idOf(manager.storedName(), call.processId(), call.inputId());
-    return List.of(new ProcessInputIgnored(), new ProcessCommandQueued(id, /* target= */ ""));
+    return List.of(
+        new ProcessInputIgnored(), new ProcessCommandQueued(call.envelopeId(), /* target= */ ""));
   }
 
   /**

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The events of one stream arrive in order. Those of different streams can arrive in any order.
  * A deadline comes after all events that were acknowledged before its time, and an event comes
- * after the deadlines and answers before its time. A function may be called several times for one
- * input, but only one result is stored. The functions must not block. If several match an input,
- * the one that was added first is used.
+ * after the deadlines before its time, and the answers to the commands that were open by then. A
+ * function may be called several times for one input, but only one result is stored. The functions
+ * must not block. If several match an input, the one that was added first is used.
  *
  * @param <S> the type of the state, which must be immutable
  * @param <E> the type of the process's own events
@@ -371,6 +371,11 @@ public final class ProcessManager<S, E> {
 
   boolean reactsToRefusals() {
     return rulesFor(Input.Refusal.class).findAny().isPresent();
+  }
+
+  boolean reactsToAnswers() {
+    return reactsToRefusals()
+        || rulesFor(Input.Event.class).anyMatch(rule -> rule.entityType().isEmpty());
   }
 
   String storedName() {

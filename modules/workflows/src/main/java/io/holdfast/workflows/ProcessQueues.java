@@ -7,11 +7,18 @@ import io.holdfast.workflows.ProcessState.Queued;
 import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the open messages of each process as one ordered queue. The feed and the {@link TimingWheel}
@@ -26,6 +33,9 @@ final class ProcessQueues {
   private final Outbox outbox;
   private final Lanes byProcess;
 
+  /** By process, the results of the calls of {@link #takeAt} that wait for their turn. */
+  private final Map<String, List<CompletableFuture<Boolean>>> arrivals = new ConcurrentHashMap<>();
+
   ProcessQueues(
       FailedMessages failed,
       StoredMessages messages,
@@ -33,7 +43,9 @@ final class ProcessQueues {
       FormerMarks start,
       InstantSource clock,
       Executor executor) {
-    this.parts = new QueueRun.Parts(failed, messages, outbox, start, clock, BoundedMap.of(100_000));
+    this.parts =
+        new QueueRun.Parts(
+            failed, messages, outbox, start, clock, BoundedMap.of(100_000), this::turnAwayArrivals);
     this.outbox = outbox;
     this.byProcess = new Lanes(1, executor);
   }
@@ -51,17 +63,49 @@ final class ProcessQueues {
   }
 
   /**
-   * Sends untimed commands and those that follow from their answers, until one waits or has failed.
+   * Runs the queue up to an event that has just arrived, and then lets the caller take it, before
+   * this node sends any later command. A failure in the queue is not the event's: the subscription
+   * meets it again at the message's envelope.
+   *
+   * @param take gets the ids of the open commands that follow the event. It must check the turn
    */
-  CompletionStage<Void> sendUntilAnswered(String id, BooleanSupplier goesOn) {
-    return Loop.whileTrue(
-        () ->
-            inTurn(
-                id,
-                goesOn,
-                state ->
-                    new QueueRun(parts, id, state, Optional.empty(), Long.MIN_VALUE, goesOn)
-                        .sendOneRound()));
+  CompletionStage<Boolean> takeAt(
+      String id,
+      long eventMillis,
+      BooleanSupplier goesOn,
+      Function<Set<String>, CompletionStage<Boolean>> take) {
+    CompletableFuture<Boolean> turnedAway = new CompletableFuture<>();
+    arrivals.merge(
+        id, List.of(turnedAway), (all, own) -> Stream.concat(all.stream(), own.stream()).toList());
+    Supplier<CompletionStage<Boolean>> turn =
+        () -> {
+          arrivals.computeIfPresent(id, (any, all) -> without(turnedAway, all));
+          return turnedAway.isDone() || !goesOn.getAsBoolean()
+              ? completedFuture(false)
+              : outbox
+                  .load(id)
+                  .thenCompose(
+                      state ->
+                          new QueueRun(parts, id, state, Optional.empty(), Long.MIN_VALUE, goesOn)
+                              .upTo(eventMillis))
+                  .exceptionally(failure -> Set.of())
+                  .thenCompose(take);
+        };
+    return byProcess.run(id, turn).applyToEither(turnedAway, isTaken -> isTaken);
+  }
+
+  /** Null if none is left, which removes the process from the map. */
+  private static <T> @Nullable List<T> without(T item, List<T> all) {
+    List<T> rest = all.stream().filter(it -> !it.equals(item)).toList();
+    return rest.isEmpty() ? null : rest;
+  }
+
+  /**
+   * A turn that follows a chain stops only for an event in the queue, so these must join that now.
+   */
+  private void turnAwayArrivals(String id) {
+    Optional.ofNullable(arrivals.remove(id))
+        .ifPresent(all -> all.forEach(it -> it.complete(false)));
   }
 
   /** Runs the queue until the message of an entry is answered. */

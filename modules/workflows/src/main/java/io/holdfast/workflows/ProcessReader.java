@@ -12,19 +12,14 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
 import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,20 +32,10 @@ import java.util.stream.Stream;
 public final class ProcessReader {
   private static final int MAX_EVENTS = 1_000;
   private static final long MAX_BYTES = 1 << 20;
-  private static final int ENTRIES_PER_SLOT = 500;
-  private static final long BYTES_PER_SLOT = 256 << 10;
-  private static final int MAX_ENTRIES = 1_000;
-  private static final int PARALLEL_READS = 8;
-
   private static final Pattern OWN_STREAM =
       Pattern.compile(
           "[^|]+\\.((process|deadlines|inputs)\\|.*|progress\\|log|start\\|marks|key\\|(secret|[0-9a-f]{64}))",
           Pattern.DOTALL);
-
-  private static final Comparator<DeadlineQueued> ORDER =
-      Comparator.comparingLong(DeadlineQueued::dueMillis)
-          .thenComparing(DeadlineQueued::processId)
-          .thenComparingLong(DeadlineQueued::version);
 
   /** Reads the payload of one of this module's events. */
   @FunctionalInterface
@@ -78,7 +63,7 @@ public final class ProcessReader {
       Optional<String> refusal,
       int failures,
       Optional<String> error) {
-    private Item after(Attempt last) {
+    private Item after(Attempts.Attempt last) {
       return new Item(
           processId, version, type, target, due, refusal, last.failures(), last.error());
     }
@@ -100,7 +85,10 @@ public final class ProcessReader {
    */
   public record Page(List<Item> deadlines, boolean hasMore, boolean complete) {}
 
-  private record Attempt(int failures, Optional<String> error) {}
+  /**
+   * @param open the messages to come, and the waiting events
+   */
+  private record Folded(Summary summary, List<StoredMessage> open) {}
 
   private final EventStore store;
   private final String name;
@@ -135,10 +123,11 @@ public final class ProcessReader {
   public CompletionStage<Summary> process(String id) {
     return FormerMarks.readFirst(store, name)
         .thenCompose(marks -> read(id, marks))
+        .thenApply(Folded::summary)
         .thenCompose(
             found -> {
               boolean hasTimed = found.messages().stream().anyMatch(it -> it.due().isPresent());
-              Entries own = new Entries(id::equals);
+              Attempts own = attemptsOf(id::equals);
               return own.read(hasTimed ? List.of(TimingWheel.NEAR) : List.of())
                   .thenApply(
                       done ->
@@ -147,8 +136,15 @@ public final class ProcessReader {
                               found.version(),
                               found.ended(),
                               found.complete(),
-                              found.messages().stream().map(own::addTo).toList()));
+                              found.messages().stream().map(it -> withAttempt(it, own)).toList()));
             });
+  }
+
+  /** Reads the events that wait in the last 1,000 events of a process, the oldest first. */
+  public CompletionStage<List<WaitingEvent>> waitingEvents(String id) {
+    return FormerMarks.readFirst(store, name)
+        .thenCompose(marks -> read(id, marks))
+        .thenCompose(found -> WaitReasons.of(found.open(), attemptsOf(id::equals)));
   }
 
   /**
@@ -156,31 +152,25 @@ public final class ProcessReader {
    * are left out.
    */
   public CompletionStage<Page> deadlines(int skipped, int limit) {
-    Entries all = new Entries(any -> true);
-    Map<DeadlineQueued, Item> open = new ConcurrentSkipListMap<>(ORDER);
+    Attempts all = attemptsOf(any -> true);
+    Map<DeadlineQueued, Item> open = new ConcurrentSkipListMap<>(Attempts.ORDER);
     return all.read(TimingWheel.RINGS)
         .thenCompose(done -> FormerMarks.readFirst(store, name))
         .thenCompose(
             marks ->
-                inParallel(
-                    all.attempts.keySet().stream().skip(skipped).limit(limit).toList(),
+                Attempts.inParallel(
+                    all.entries().stream().skip(skipped).limit(limit).toList(),
                     entry ->
                         describe(entry, marks)
                             .thenAccept(
-                                found -> found.ifPresent(it -> open.put(entry, all.addTo(it))))))
+                                found ->
+                                    found.ifPresent(it -> open.put(entry, withAttempt(it, all))))))
         .thenApply(
             done ->
                 new Page(
                     List.copyOf(open.values()),
-                    all.attempts.size() > (long) skipped + limit,
-                    all.isComplete));
-  }
-
-  private static <T> CompletionStage<Void> inParallel(
-      List<T> items, Function<T, CompletionStage<?>> read) {
-    Lanes reads = new Lanes(PARALLEL_READS, Runnable::run);
-    return Loop.together(
-        items, item -> reads.run("", () -> read.apply(item).thenApply(done -> true)));
+                    all.entries().size() > (long) skipped + limit,
+                    all.isComplete()));
   }
 
   /** Empty if the deadline is done. A process that cannot be read does not hide the others. */
@@ -197,6 +187,7 @@ public final class ProcessReader {
                 0,
                 Optional.empty()));
     return read(entry.processId(), marks)
+        .thenApply(Folded::summary)
         .thenApply(
             process ->
                 process.messages().stream()
@@ -210,7 +201,7 @@ public final class ProcessReader {
                     : failedFuture(failure));
   }
 
-  private CompletionStage<Summary> read(String id, FormerMarks.Marks marks) {
+  private CompletionStage<Folded> read(String id, FormerMarks.Marks marks) {
     return store
         .readStream(
             name + Routing.SUFFIX + "|" + id,
@@ -219,7 +210,7 @@ public final class ProcessReader {
         .thenApply(page -> fold(id, page, marks));
   }
 
-  private Summary fold(String id, ReadStreamResult backwards, FormerMarks.Marks marks) {
+  private Folded fold(String id, ReadStreamResult backwards, FormerMarks.Marks marks) {
     ProcessState<String> state = ProcessState.initial("", 1);
     Map<String, StoredMessage> messages = new LinkedHashMap<>();
     Map<String, String> refusals = new HashMap<>();
@@ -231,34 +222,34 @@ public final class ProcessReader {
       isComplete &= known.isPresent() || classOf(event).isEmpty();
       if (known.isPresent()) {
         state = state.after(known.get());
-        var decoded =
-            new StreamDomainEvent<>(
-                event.id(),
-                event.streamId(),
-                event.type(),
-                event.version(),
-                event.timestamp(),
-                known.get(),
-                event.metadata());
+        StreamDomainEvent<?> decoded = event.withPayload(known.get());
         var message =
             new StoredMessage(
                 id,
                 decoded,
                 events.subList(i + 1, Math.min(i + 2, events.size())),
                 /* failedAt= */ 0);
-        StoredMessage.idIn(known.get()).ifPresent(it -> messages.putIfAbsent(it, message));
+        if (!StoredMessage.isMemoOfFailure(decoded)) {
+          StoredMessage.idIn(known.get()).ifPresent(it -> messages.put(it, message));
+        } else if (StoredMessage.isFailureInTurn(decoded)) {
+          messages.computeIfPresent(
+              message.id(),
+              (any, it) -> new StoredMessage(id, it.envelope(), it.parts(), event.version()));
+        }
         if (known.get() instanceof ProcessCommandAnswered answer) {
           Memos.string(event, Refusals.EXCEPTION).ifPresent(it -> refusals.put(answer.id(), it));
         }
       }
     }
     List<Item> items = new ArrayList<>();
+    List<StoredMessage> open = new ArrayList<>();
     for (StoredMessage it : messages.values()) {
       Optional<String> refusal = Optional.ofNullable(refusals.get(it.id()));
-      if (refusal.isPresent()
-          || (state.isToCome(it.id())
-              && !it.isWaitingInput()
-              && !marks.hasFiredUnseen(it.envelope()))) {
+      boolean isOpen = state.isToCome(it.id()) && !marks.hasFiredUnseen(it.envelope());
+      if (isOpen) {
+        open.add(it);
+      }
+      if (refusal.isPresent() || (isOpen && !it.isWaitingInput())) {
         items.add(
             new Item(
                 id,
@@ -271,12 +262,14 @@ public final class ProcessReader {
                 Optional.empty()));
       }
     }
-    return new Summary(
-        backwards.stream().streamId(),
-        backwards.currentVersion(),
-        state.phase() == ProcessState.Phase.ENDED,
-        isComplete,
-        items);
+    Summary summary =
+        new Summary(
+            backwards.stream().streamId(),
+            backwards.currentVersion(),
+            state.phase() == ProcessState.Phase.ENDED,
+            isComplete,
+            items);
+    return new Folded(summary, open);
   }
 
   private static Optional<Class<?>> classOf(StreamDomainEvent<?> event) {
@@ -290,53 +283,14 @@ public final class ProcessReader {
         .flatMap(type -> decoder.decode(event, type.asSubclass(WorkflowEvent.class)));
   }
 
-  /** The first entries of each slot of the {@link TimingWheel}, each with its latest attempt. */
-  private final class Entries {
-    final NavigableMap<DeadlineQueued, Attempt> attempts = new TreeMap<>(ORDER);
-    boolean isComplete = true;
-    private final Predicate<String> isWantedProcess;
+  private Attempts attemptsOf(Predicate<String> isWantedProcess) {
+    return new Attempts(name, store, this::decode, isWantedProcess);
+  }
 
-    Entries(Predicate<String> isWantedProcess) {
-      this.isWantedProcess = isWantedProcess;
-    }
-
-    CompletionStage<Void> read(List<TimingWheel.Ring> rings) {
-      TimingWheel wheel = new TimingWheel(name, store, InstantSource.system(), slot -> {});
-      return inParallel(
-          rings.stream().flatMap(ring -> wheel.streamIds(ring).stream()).toList(),
-          slot ->
-              store
-                  .readStream(slot, ReadStreamOptions.all().limit(ENTRIES_PER_SLOT), BYTES_PER_SLOT)
-                  .thenAccept(this::add));
-    }
-
-    private synchronized void add(ReadStreamResult slot) {
-      isComplete &= slot.continueFrom().isEmpty();
-      for (StreamDomainEvent<?> event : slot.events()) {
-        if (!(decode(event).orElse(null) instanceof DeadlineQueued entry)) {
-          isComplete = false;
-        } else if (isWantedProcess.test(entry.processId())) {
-          attempts.merge(
-              entry,
-              new Attempt(entry.failures(), Memos.string(event, TimingWheel.ERROR)),
-              (a, b) -> a.failures() >= b.failures() ? a : b);
-        }
-        if (attempts.size() > MAX_ENTRIES) {
-          attempts.pollLastEntry();
-          isComplete = false;
-        }
-      }
-    }
-
-    Item addTo(Item item) {
-      return item.due()
-          .map(
-              due ->
-                  attempts.get(
-                      new DeadlineQueued(
-                          item.processId(), item.version() + 1, due.toEpochMilli(), 0, 0)))
-          .map(item::after)
-          .orElse(item);
-    }
+  private static Item withAttempt(Item item, Attempts attempts) {
+    return item.due()
+        .flatMap(due -> attempts.of(item.processId(), item.version() + 1, due))
+        .map(item::after)
+        .orElse(item);
   }
 }

@@ -156,6 +156,15 @@ record ProcessState<S>(
     return all(timed).filter(it -> !isToCome(it.id()));
   }
 
+  /**
+   * Whether a command, or a timed message that is due before a time, was declared at or after a
+   * length.
+   */
+  boolean hasDeclaredSince(long knownLength, long beforeMillis) {
+    return Stream.concat(all(commands).filter(Queued::isCommand), timedToCome())
+        .anyMatch(it -> it.declared() >= knownLength && it.dueMillis() < beforeMillis);
+  }
+
   boolean hasWaitingInput() {
     return all(commands).anyMatch(it -> !it.isCommand());
   }

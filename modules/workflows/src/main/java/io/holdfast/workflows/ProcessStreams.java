@@ -34,6 +34,9 @@ import java.util.function.Consumer;
  * Each call may be repeated at any time, also by several nodes at once. Thread-safe.
  */
 final class ProcessStreams {
+  /** Begins the tag of each step that an event or a deadline stores in its turn. */
+  static final String STEP_TAG = "holdfast-command:" + commandId("");
+
   private static final List<String> TRACE_ENTRIES = List.of("traceparent", "tracestate");
 
   /** How far a node reads back for command ids after a snapshot. Offers find older ones. */
@@ -154,7 +157,7 @@ final class ProcessStreams {
   /** False if the step is found, or may have been deleted. It usually follows at once. */
   CompletionStage<Boolean> lacksStep(Offer offer) {
     long from = offer.afterVersion() + 1;
-    EventQuery step = EventQuery.tags("holdfast-command:" + commandId(offer.inputId()));
+    EventQuery step = EventQuery.tags(STEP_TAG + offer.inputId());
     AtomicBoolean lacks = new AtomicBoolean();
     return Reads.pages(
             streams.store(),
@@ -180,22 +183,39 @@ final class ProcessStreams {
         metadataOfStep(event));
   }
 
-  CompletionStage<Boolean> postpone(
-      String processId, Seen seen, StreamDomainEvent<?> event, EventMetadata metadata) {
-    String id = Offer.idOf(event);
-    return StageFailures.ignoringClosed(
-        processes.handleOnce(
-            processId,
-            commandId(id),
-            new ProcessDecider.Postpone(processId, id, seen::requireNear),
-            metadata));
+  /** The id with which an event waits in a process's queue. */
+  String envelopeId(String processId, String inputId) {
+    return ProcessDecider.idOf(manager.storedName(), processId, inputId);
   }
 
+  /**
+   * Completes with whether the event waits. It does not if the process has taken or ignores it.
+   *
+   * @param check throws if a state may not store the event
+   */
+  CompletionStage<Boolean> postpone(
+      String processId, String inputId, EventMetadata metadata, Consumer<ProcessState<?>> check) {
+    String id = envelopeId(processId, inputId);
+    return processes
+        .handleOnce(processId, commandId(inputId), new ProcessDecider.Postpone(id, check), metadata)
+        .thenApply(step -> step.state().awaits(id))
+        .exceptionallyCompose(
+            failure ->
+                StageFailures.ignoringClosed(failedFuture(failure)).thenApply(closed -> false));
+  }
+
+  /**
+   * @param check throws if a state may not take the event
+   */
   CompletionStage<Boolean> resume(
-      StoredMessage waiting, String inputId, Input.Event input, EventMetadata metadata) {
+      StoredMessage waiting,
+      String inputId,
+      Input.Event input,
+      EventMetadata metadata,
+      Consumer<ProcessState<?>> check) {
     String processId = waiting.processId();
     Instant time = Instant.ofEpochMilli(waiting.inputMillis().orElseThrow());
-    Take take = new Take(processId, inputId, input, time, state -> {});
+    Take take = new Take(processId, inputId, input, time, check);
     return StageFailures.ignoringClosed(
         processes
             .handle(processId, new ProcessDecider.Resume(waiting.id(), take), metadata)

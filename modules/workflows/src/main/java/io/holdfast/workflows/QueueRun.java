@@ -8,13 +8,13 @@ import io.holdfast.workflows.ProcessState.Queued;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -24,8 +24,11 @@ import java.util.stream.Stream;
  * <p>Timed messages run in the order of their times, and then of their declaration. Untimed
  * commands go before them, together with the commands that follow from their answers. But the
  * command for an event has that event's time, so it waits for a timed command that was due by then.
- * One of the {@link WaitingInputs} follows the untimed commands, and all timed messages that were
- * due before its time.
+ *
+ * <p>One of the {@link WaitingInputs} follows the timed messages that were due before its time, and
+ * the untimed commands that {@linkplain VirtualTime#precedes precede} it. Later commands wait for
+ * it. So they also wait for the timed messages before it, which would otherwise let their chain
+ * end.
  */
 final class QueueRun {
   /**
@@ -33,6 +36,7 @@ final class QueueRun {
    *
    * @param hasFiredUnseen by message id, whether release 186bd455 may have delivered it. Only its
    *     own entry then does
+   * @param beginsRound gets the process before each round of commands after which the turn goes on
    */
   record Parts(
       FailedMessages failed,
@@ -40,7 +44,8 @@ final class QueueRun {
       Outbox outbox,
       FormerMarks start,
       InstantSource clock,
-      Map<String, Boolean> hasFiredUnseen) {}
+      Map<String, Boolean> hasFiredUnseen,
+      Consumer<String> beginsRound) {}
 
   /**
    * No rule can tell a long chain of commands from an endless one. So a due message waits for a
@@ -65,8 +70,7 @@ final class QueueRun {
    */
   private final Set<String> passed = new HashSet<>();
 
-  /** By id, in the order of their arrival. Each is read once, because there may be many. */
-  private final Map<String, Outbox.Open> inputs = new LinkedHashMap<>();
+  private final InputQueue inputs = new InputQueue();
 
   private ProcessState<?> state;
   private boolean isDone;
@@ -96,6 +100,23 @@ final class QueueRun {
    * @param failedAfterMillis an earlier message that has failed since then is not tried again
    */
   CompletionStage<Boolean> toItsEnd(long failedAfterMillis) {
+    return repeat(this::step, failedAfterMillis).thenApply(end -> isDone);
+  }
+
+  /**
+   * Delivers all that precedes an event which is not in the queue, until a message must wait or has
+   * failed. Completes with the ids of the open commands that follow the event.
+   */
+  CompletionStage<Set<String>> upTo(long eventMillis) {
+    Set<String> later = new HashSet<>();
+    return repeat(
+            () -> openCommands().thenCompose(open -> stepTo(eventMillis, open, later)),
+            Long.MIN_VALUE)
+        .thenApply(end -> later);
+  }
+
+  private CompletionStage<Void> repeat(
+      Supplier<CompletionStage<Boolean>> step, long failedAfterMillis) {
     Set<String> overtaken = failed.toOvertake(id, state, failedAfterMillis);
     Stream<Queued> earlier =
         state
@@ -109,15 +130,14 @@ final class QueueRun {
     }
     Supplier<CompletionStage<Boolean>> stepAndReload =
         () ->
-            step()
+            step.get()
                 .thenCompose(
                     more -> more && goesOn.getAsBoolean() ? reload() : completedFuture(false));
     return parts
         .start()
         .marks()
         .thenCompose(this::passUnanswered)
-        .thenCompose(done -> Loop.whileTrue(stepAndReload))
-        .thenApply(end -> isDone);
+        .thenCompose(done -> Loop.whileTrue(stepAndReload));
   }
 
   private CompletionStage<Void> passUnanswered(FormerMarks.Marks marks) {
@@ -159,76 +179,94 @@ final class QueueRun {
         .thenCompose(
             open -> {
               List<Outbox.Open> ready = readyAmong(open);
-              if (goal.isEmpty() && inputs.isEmpty() && ready.size() == open.size()) {
-                return outbox.send(ready, goesOn).thenApply(this::end);
-              } else if (ready.isEmpty() || isLooping()) {
-                return nextInput().map(this::take).orElseGet(this::deliverNext);
-              }
-              rounds++;
-              return outbox.send(ready, goesOn);
+              return goal.isEmpty() && inputs.isEmpty() && ready.size() == open.size()
+                  ? outbox.send(ready, goesOn).thenApply(this::end)
+                  : advance(ready);
             });
   }
 
-  /**
-   * Completes with whether it has tried a command. The next round then finds its answer or its
-   * memo.
-   */
-  CompletionStage<Boolean> sendOneRound() {
-    return openCommands()
-        .thenCompose(
-            open -> {
-              Optional<Outbox.Open> parked = open.stream().filter(it -> it.memo() > 0).findFirst();
-              parked.ifPresent(it -> failed.add(it.command(), state, parts.clock().millis()));
-              List<Outbox.Open> ready = readyAmong(open);
-              return parked.isPresent() || ready.isEmpty()
-                  ? completedFuture(false)
-                  : outbox.send(ready, goesOn).thenApply(areSent -> true);
-            });
+  /** After it has tried a command, the next step finds its answer or its memo. */
+  private CompletionStage<Boolean> stepTo(
+      long eventMillis, List<Outbox.Open> open, Set<String> later) {
+    Optional<Outbox.Open> parked =
+        Stream.concat(open.stream(), inputs.stream()).filter(it -> it.memo() > 0).findFirst();
+    if (parked.isPresent()) {
+      failed.add(parked.get().command(), state, parts.clock().millis());
+      return completedFuture(false);
+    } else if (!inputs.isEmpty()) {
+      return advance(readyAmong(open));
+    }
+    List<Outbox.Open> earlier = before(eventMillis, readyAmong(open));
+    if (!earlier.isEmpty()) {
+      return outbox.send(earlier, goesOn).thenApply(areSent -> true);
+    }
+    open.stream()
+        .filter(it -> !it.precedes(eventMillis))
+        .forEach(it -> later.add(it.command().id()));
+    return completedFuture(false);
+  }
+
+  /** Sends a round of commands, or else delivers the next input or timed message. */
+  private CompletionStage<Boolean> advance(List<Outbox.Open> ready) {
+    long firstDue = firstDue();
+    Optional<Outbox.Open> next = inputs.next(it -> timeOf(it).orElseThrow() <= firstDue);
+    List<Outbox.Open> round =
+        next.or(() -> inputs.stream().findFirst())
+            .map(input -> before(timeOf(input).orElseThrow(), ready))
+            .orElse(ready);
+    if (round.isEmpty() || isLooping()) {
+      return next.map(input -> take(input, ready)).orElseGet(this::deliverNext);
+    }
+    rounds++;
+    parts.beginsRound().accept(id);
+    return outbox.send(round, goesOn);
+  }
+
+  /** Commands keep their order, so these are all up to the last one that precedes the event. */
+  private static List<Outbox.Open> before(long eventMillis, List<Outbox.Open> commands) {
+    int end = commands.size();
+    while (end > 0 && !commands.get(end - 1).precedes(eventMillis)) {
+      end--;
+    }
+    return commands.subList(0, end);
   }
 
   /** Also brings the {@link #inputs} up to date. */
   private CompletionStage<List<Outbox.Open>> openCommands() {
-    inputs.keySet().removeIf(it -> !state.awaits(it));
+    inputs.removeAnswered(state);
     List<String> unread =
         state.commandIds().stream()
-            .filter(it -> !inputs.containsKey(it) && !passed.contains(it))
+            .filter(it -> !inputs.contains(it) && !passed.contains(it))
             .toList();
     return outbox
         .open(id, unread)
         .thenApply(
             open -> {
-              open.stream()
-                  .filter(it -> it.command().isWaitingInput())
-                  .forEach(it -> inputs.put(it.command().id(), it));
+              open.stream().filter(it -> it.command().isWaitingInput()).forEach(inputs::add);
               return open.stream().filter(it -> !it.command().isWaitingInput()).toList();
             });
   }
 
-  /**
-   * A payment in time may arrive behind a later event. It overtakes that, unless both are of one
-   * stream.
-   */
-  private Optional<Outbox.Open> nextInput() {
-    long firstDue = deliverable().mapToLong(Queued::dueMillis).min().orElse(Long.MAX_VALUE);
-    Set<String> waitingStreams = new HashSet<>();
-    for (Outbox.Open it : inputs.values()) {
-      if (waitingStreams.add(WaitingInputs.streamOf(it.command()))
-          && timeOf(it).orElseThrow() <= firstDue) {
-        return Optional.of(it);
-      }
-    }
-    return Optional.empty();
+  private long firstDue() {
+    return deliverable().mapToLong(Queued::dueMillis).min().orElse(Long.MAX_VALUE);
   }
 
   /** An endless loop is found out once, and not for each input. */
-  private CompletionStage<Boolean> take(Outbox.Open input) {
-    inputs.remove(input.command().id());
+  private CompletionStage<Boolean> take(Outbox.Open input, List<Outbox.Open> ready) {
+    long firstDue = firstDue();
+    List<StoredMessage> followers =
+        inputs.takeWithFollowers(
+            input,
+            it ->
+                timeOf(it)
+                    .filter(time -> time <= firstDue && before(time, ready).isEmpty())
+                    .isPresent());
     passed.add(input.command().id());
     if (!isLooping()) {
       rounds = 0;
       refusedRounds = 0;
     }
-    return outbox.send(List.of(input), goesOn);
+    return outbox.take(input, followers, state.length());
   }
 
   private Optional<Long> timeOf(Outbox.Open open) {

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -73,6 +75,12 @@ final class RecentOffers {
                         readTo = last.accumulateAndGet(readTo, Math::max);
                       }
                     }));
+  }
+
+  List<Offer> matching(Predicate<Offer> isWanted) {
+    List<Offer> found = new ArrayList<>();
+    byInput.forEach((id, offers) -> offers.stream().filter(isWanted).forEach(found::add));
+    return found;
   }
 
   List<Offer> of(String inputId) {

@@ -49,7 +49,7 @@ final class RunningManager {
         new TimingWheel(manager.storedName(), routing.processes().store(), clock, this::grown);
     this.engine = new Engine(manager, routing, targets, wheel, clock, host, worked);
     this.deadlines = new DeadlineThread(system, manager.storedName(), wheel, engine, host);
-    this.inspection = new Inspection(engine, deadlines.wheel);
+    this.inspection = new Inspection(manager.storedName(), engine, deadlines.wheel);
   }
 
   private void grown(String slot) {
@@ -68,6 +68,7 @@ final class RunningManager {
             .onFailure(FailurePolicy.parkStream())
             .refuseSkipping()
             .positionLog(positions)
+            .deferredEvents(new AwaitedSteps(manager, inspection, host, () -> status().waitsFor()))
             .startInBatches(
                 system,
                 processes.store(),

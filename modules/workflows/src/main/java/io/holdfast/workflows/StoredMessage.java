@@ -19,12 +19,16 @@ import java.util.function.Supplier;
  *     message, and says when and where it goes
  * @param parts the message, unless it is deleted, or an upcaster drops or splits it
  * @param failedAt the version of the first memo that says that the command has failed; 0 if none
+ * @param lastAnswer the process's latest answer, if it was read along with the message
+ * @param start of the delivery, once that has begun
  */
 record StoredMessage(
     String processId,
     StreamDomainEvent<?> envelope,
     List<StreamDomainEvent<?>> parts,
-    long failedAt) {
+    long failedAt,
+    Optional<StreamDomainEvent<?>> lastAnswer,
+    Optional<VirtualTime.Start> start) {
   /** The entry of the metadata that marks a repeated envelope as the memo of a failure. */
   static final String FAILED = "failedCommand";
 
@@ -33,6 +37,22 @@ record StoredMessage(
 
   /** The entry of the metadata that has the time of a step for an event. */
   static final String INPUT_TIME = "inputMillis";
+
+  StoredMessage(
+      String processId,
+      StreamDomainEvent<?> envelope,
+      List<StreamDomainEvent<?>> parts,
+      long failedAt) {
+    this(processId, envelope, parts, failedAt, Optional.empty(), Optional.empty());
+  }
+
+  StoredMessage after(Optional<StreamDomainEvent<?>> answer) {
+    return new StoredMessage(processId, envelope, parts, failedAt, answer, start);
+  }
+
+  StoredMessage withStart(VirtualTime.Start begun) {
+    return new StoredMessage(processId, envelope, parts, failedAt, lastAnswer, Optional.of(begun));
+  }
 
   /** Empty unless the payload is an envelope. */
   static Optional<String> idIn(Object payload) {
@@ -83,6 +103,12 @@ record StoredMessage(
     return Memos.number(envelope, INPUT_TIME);
   }
 
+  /** Whether the step of an answer has declared it, and not that of an event or a deadline. */
+  boolean followsAnswer() {
+    return inputMillis().isEmpty()
+        && envelope.tags().stream().noneMatch(tag -> tag.startsWith(ProcessStreams.STEP_TAG));
+  }
+
   /** Whether there is nothing to deliver. */
   boolean isGone() {
     return parts.isEmpty() || parts.get(0).payload() instanceof ErasedPayload;
@@ -103,7 +129,16 @@ record StoredMessage(
 
   /** The metadata of all that follows from it. */
   EventMetadata metadata() {
+    return withTiming(untimedMetadata());
+  }
+
+  /** The same without the entries of {@link VirtualTime}. */
+  EventMetadata untimedMetadata() {
     return ProcessStreams.causedBy(parts.isEmpty() ? envelope : parts.get(0));
+  }
+
+  EventMetadata withTiming(EventMetadata metadata) {
+    return start.map(it -> it.addTo(metadata)).orElse(metadata);
   }
 
   /** A message with a subject has personal data, which the text of a failure might quote. */

@@ -7,6 +7,7 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
 import io.holdfast.workflows.WorkflowEvent.ProcessDeadlineSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -70,11 +71,12 @@ record StoredMessages(TypedStreams<Object> streams) {
     ReadStreamOptions backwards =
         ReadStreamOptions.all().reversed().limit(MIN_PAGE + 2 * ids.size());
     return Reads.pages(streams.store(), streams.streamId(processId), backwards, search::goesOn)
-        .thenApply(done -> List.copyOf(search.found));
+        .thenApply(done -> search.found.stream().map(it -> it.after(search.lastAnswer)).toList());
   }
 
   private static final class Search {
     final Deque<StoredMessage> found = new ArrayDeque<>();
+    Optional<StreamDomainEvent<?>> lastAnswer = Optional.empty();
     private final String processId;
     private final Set<String> missing;
     private final Map<String, Long> failedAt = new HashMap<>();
@@ -98,6 +100,10 @@ record StoredMessages(TypedStreams<Object> streams) {
       if (StoredMessage.isMemoOfFailure(event)) {
         if (StoredMessage.isFailureInTurn(event)) {
           failedAt.put(id.orElseThrow(), event.version());
+        }
+      } else if (event.payload() instanceof ProcessCommandAnswered) {
+        if (lastAnswer.isEmpty() && !event.payload().equals(ProcessState.END_WHEN_ANSWERED)) {
+          lastAnswer = Optional.of(event);
         }
       } else if (event.version() == oldestMessageVersion()) {
         found.getFirst().parts().add(event);

@@ -185,8 +185,9 @@ public final class Workflows {
    * The subscription {@code NAME.process}, which gives a manager its events and sends its commands.
    * Use it for the status, for parked events, and to add instances. While it is paused, a deadline
    * fires only if no event is waiting. A reset to the beginning does not repeat any decisions; a
-   * reset that could skip events is refused. An event that waits for earlier messages of its
-   * process counts as handled; {@link #awaitIdle} waits for its step.
+   * reset that could skip events is refused. {@code awaitHandled} waits for the step of an event,
+   * also if that {@linkplain #waitingEvents waits} for earlier messages of its process. For {@code
+   * awaitCaughtUp} and the status, such an event counts as handled.
    *
    * @throws IllegalArgumentException if no manager has this name
    */
@@ -222,6 +223,19 @@ public final class Workflows {
     requireNonNull(processId, "processId");
     Inspection inspection = named(name).inspection;
     return StageFailures.unwrapped(() -> inspection.process(processId));
+  }
+
+  /**
+   * Reads the events that wait for earlier messages of a process, the oldest first. Works on any
+   * node.
+   *
+   * @return fails like {@link CommandService#load}
+   * @throws IllegalArgumentException if no manager has this name
+   */
+  public CompletionStage<List<WaitingEvent>> waitingEvents(String name, String processId) {
+    requireNonNull(processId, "processId");
+    Inspection inspection = named(name).inspection;
+    return StageFailures.unwrapped(() -> inspection.waitingEvents(processId));
   }
 
   /**

@@ -86,6 +86,7 @@ class ConsolePageTest {
         Workflows.builder(store)
             .run(
                 ProcessManager.named("Expiry")
+                    .inStrictOrder()
                     .onDeadline(
                         Due.class,
                         (step, due) -> {
@@ -99,6 +100,18 @@ class ConsolePageTest {
     console = HoldfastConsole.start(store).link();
     get(workflows.subscription("Expiry").started());
     await().until(() -> read(console, "/processes/Expiry").contains("MAX_AMOUNT"));
+  }
+
+  @Test
+  void showsAnEventThatWaitsForAFailingDeadline() {
+    get(store.streams("Order", Placed.class).append("17", new Placed("ink")));
+    await().until(() -> read(console, "/processes/Expiry/17").contains("waitsFor"));
+
+    tab.changeFragment("/processes/Expiry.process%7C17");
+
+    tab.untilText("main", "Waiting events");
+    assertThat(tab.text("main"))
+        .contains("Order|17 · 3", "deadline Due of", "has failed and is retried");
   }
 
   private static void startFailing(String name, FailurePolicy policy) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /**
  * Makes the builds of a manager from a seed. A process sends visits to the door with its own id, so
@@ -41,10 +42,19 @@ final class GeneratedManager {
 
   /** A build may lack functions, and may find no process for some events. */
   static ProcessManager<Integer, Stepped> build(Random random) {
+    return build(random, Duration.ZERO, event -> {});
+  }
+
+  /**
+   * @param arrived gets each event when the manager looks for its process
+   */
+  static ProcessManager<Integer, Stepped> build(
+      Random random, Duration minDelay, Consumer<Trigger> arrived) {
     ProcessManager<Integer, Stepped> manager =
         ProcessManager.named(NAME, 0, Stepped.class, (steps, event) -> steps + 1)
             .sends(Visit.class)
-            .onDeadline(Alarm.class, (step, alarm) -> react(step, alarm.seed(), alarm.depth()))
+            .onDeadline(
+                Alarm.class, (step, alarm) -> react(step, alarm.seed(), alarm.depth(), minDelay))
             .onAccepted(Visit.class, GeneratedManager::nextLink)
             .onRefused(
                 Visit.class,
@@ -58,20 +68,25 @@ final class GeneratedManager {
             manager.on(
                 "Source",
                 type,
-                event -> event.process().endsWith(ignored) ? null : event.process(),
-                (step, event) -> react(step, seed + step.processId().hashCode(), /* depth= */ 0));
+                event -> {
+                  arrived.accept(event);
+                  return event.process().endsWith(ignored) ? null : event.process();
+                },
+                (step, event) ->
+                    react(step, seed + step.processId().hashCode(), /* depth= */ 0, minDelay));
       }
     }
     return manager;
   }
 
-  private static Step<Integer, Stepped> react(Step<Integer, Stepped> first, long seed, int depth) {
+  private static Step<Integer, Stepped> react(
+      Step<Integer, Stepped> first, long seed, int depth, Duration minDelay) {
     SplittableRandom random = new SplittableRandom(seed + first.state());
     Step<Integer, Stepped> step = first.record(new Stepped());
     String own = step.processId();
     for (int i = random.nextInt(1, 6); i > 0; i--) {
       String label = step.state() + "." + i;
-      Duration delay = Duration.ofMinutes(10L * random.nextInt(9));
+      Duration delay = minDelay.plusMinutes(10L * random.nextInt(9));
       step =
           switch (random.nextInt(depth < 2 ? 8 : 6)) {
             case 0 -> step.send(own, new Visit("now " + label));

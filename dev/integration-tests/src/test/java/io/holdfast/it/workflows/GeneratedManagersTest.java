@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedOffset;
@@ -16,6 +18,7 @@ import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.it.workflows.Doors.Lock;
 import io.holdfast.it.workflows.Doors.Visit;
+import io.holdfast.it.workflows.GeneratedManager.Opened;
 import io.holdfast.it.workflows.GeneratedManager.Stepped;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.test.Patience;
@@ -24,19 +27,26 @@ import io.holdfast.testkit.TestClock;
 import io.holdfast.workflows.Input;
 import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.WorkflowEvent;
+import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
+import io.holdfast.workflows.WorkflowEvent.ProcessCommandQueued;
 import io.holdfast.workflows.Workflows;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -58,6 +68,7 @@ class GeneratedManagersTest {
   private static final int EPISODES = 12;
   private static final int ACTIVE_PROCESSES = 5;
   private static final int EVENTS_PER_EPISODE = 3;
+  private static final int PROCESSES_WITHOUT_OUTAGE = 40;
   private static final String SETTINGS =
       "holdfast.subscription { poll-interval = 50 ms, checkpoint-interval = 50 ms }";
 
@@ -144,6 +155,79 @@ class GeneratedManagersTest {
     assertThat(differences).as("seed %s", seed).isEmpty();
   }
 
+  /**
+   * A fault that delays events is the same with and without an outage, so the reference cannot show
+   * it. Each process gets its second event while it sends a random command, and each command takes
+   * some milliseconds.
+   */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void withoutAnOutageAnEventPrecedesTheCommandsOfTwoRoundsLater(long seed) {
+    Random random = new Random(seed);
+    TypedStreams<Opened> sources = store.streams("Source", Opened.class);
+    Map<String, Long> arrivedAt = new ConcurrentHashMap<>();
+    AtomicReference<String> current = new AtomicReference<>();
+    AtomicInteger commandsUntilEvent = new AtomicInteger();
+    get(Doors.on(store, command -> {}).handle(GeneratedManager.LOCKED, new Lock(true)));
+    Consumer<Doors.Command> sending =
+        command -> {
+          clock.advance(Duration.ofMillis(random.nextInt(20)));
+          if (commandsUntilEvent.decrementAndGet() == 0) {
+            var unused = sources.append(current.get(), new Opened(current.get()));
+          }
+        };
+    Consumer<GeneratedManager.Trigger> arrival =
+        event ->
+            arrivedAt.put(event.process(), get(store.getStreamVersion(streamOf(event.process()))));
+    workflows =
+        Workflows.builder(store)
+            .clock(clock)
+            .service(Visit.class, Doors.on(store, sending))
+            .run(GeneratedManager.build(random, /* minDelay= */ Duration.ofDays(1), arrival))
+            .start();
+    get(workflows.awaitIdle(Patience.LIMIT));
+
+    for (int number = 0; number < PROCESSES_WITHOUT_OUTAGE; number++) {
+      current.set("p" + number);
+      commandsUntilEvent.set(random.nextInt(1, 4));
+      get(sources.append(current.get(), new Opened(current.get())));
+      get(workflows.awaitIdle(Patience.LIMIT));
+    }
+
+    Map<String, Integer> rounds = new TreeMap<>();
+    arrivedAt.forEach(
+        (id, version) -> roundsBeforeStep(id, version).ifPresent(it -> rounds.put(id, it)));
+    assertThat(rounds)
+        .as("seed %s", seed)
+        .isNotEmpty()
+        .allSatisfy((id, it) -> assertThat(it).isLessThan(2));
+  }
+
+  private static String streamOf(String process) {
+    return GeneratedManager.NAME + ".process|" + process;
+  }
+
+  /**
+   * The highest round that was declared before the step of the process's second event; empty
+   * without such a step. The commands that were open at the event's arrival are round 0.
+   */
+  private Optional<Integer> roundsBeforeStep(String process, long arrivedAt) {
+    Map<String, Integer> rounds = new HashMap<>();
+    int answered = 0;
+    for (StreamDomainEvent<?> event : get(store.readStream(streamOf(process))).events()) {
+      if (event.version() <= Math.max(1, arrivedAt)) {
+        continue;
+      } else if (event.payload() instanceof Stepped) {
+        return Optional.of(rounds.values().stream().reduce(0, Math::max));
+      } else if (event.payload() instanceof ProcessCommandAnswered answer) {
+        answered = rounds.getOrDefault(answer.id(), 0);
+      } else if (event.payload() instanceof ProcessCommandQueued it && !it.target().isEmpty()) {
+        rounds.put(it.id(), answered + 1);
+      }
+    }
+    return Optional.empty();
+  }
+
   private void start() {
     AtomicInteger left = new AtomicInteger(Integer.MAX_VALUE);
     appendsUntilCrash = left;
@@ -187,8 +271,8 @@ class GeneratedManagersTest {
         Input.Event input = Input.event("Source", source, event);
         build.processIdOf(input).ifPresent(found -> process.take(build, input, clock.instant()));
       }
-      // The millisecond keeps an event from having the very time of a deadline.
-      clock.advance(Duration.ofMinutes(random.nextInt(1, 60)).plusMillis(1));
+      // The second lets the chains of a deadline end before the next event.
+      clock.advance(Duration.ofMinutes(random.nextInt(1, 60)).plusSeconds(1));
       expected.values().forEach(process -> process.runUntil(build, clock.instant()));
     }
   }

@@ -9,15 +9,19 @@ import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.StreamSnapshot;
+import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.workflows.Doors.Visit;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import io.holdfast.workflows.ProcessManager;
+import io.holdfast.workflows.ProcessReader;
 import io.holdfast.workflows.WorkflowEvent;
 import io.holdfast.workflows.Workflows;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,12 +40,17 @@ class WaitingEventsTest extends WorkflowsFixture {
 
   private static final Duration HOUR = Duration.ofHours(1);
 
+  /** The marker of a deleted copy is shorter, and each copy is longer. */
+  private static final int MAX_MARKER = 32;
+
   private UnaryOperator<EventStoreBuilder> options;
+  private String keyspace;
 
   @Override
   TestCluster.Node start(UnaryOperator<EventStoreBuilder> builder) {
     options = builder;
-    return TestCluster.start(CASSANDRA, KEYSPACES.empty(), 1, "", builder).node(0);
+    keyspace = KEYSPACES.empty();
+    return TestCluster.start(CASSANDRA, keyspace, 1, "", builder).node(0);
   }
 
   private ProcessManager<Void, Void> manager(boolean isFixed) {
@@ -96,6 +105,109 @@ class WaitingEventsTest extends WorkflowsFixture {
     assertThat(get(workflows.subscription(name).parked())).isEmpty();
   }
 
+  @Test
+  void anEventThatIsDeletedAndErasedComesInItsRedactedFormOrWithAWarning() {
+    List<String> ids = List.of("redacted", "lost");
+    letWait(ids);
+    ids.forEach(this::delete);
+    ids.forEach(id -> get(store.subjects().erase(name + id)));
+
+    List<String> warnings =
+        warningsDuring(
+            () ->
+                assertThat(visitorsAfter(run(manager(/* isFixed= */ true)), HOUR))
+                    .containsExactly("nobody"));
+
+    assertThat(warnings).anyMatch(it -> it.contains(".process|lost' never gets event 1"));
+    assertThat(snapshotsOf("redacted")).noneMatch(it -> it.length() > MAX_MARKER);
+  }
+
+  /** The states in the table, as {@code redact} searches them. */
+  private List<String> snapshotsOf(String id) {
+    return CASSANDRA
+        .session()
+        .execute(
+            "SELECT state FROM %s.stream_snapshots WHERE stream_id = ?".formatted(keyspace),
+            name + ".process|" + id)
+        .map(row -> StandardCharsets.UTF_8.decode(row.getByteBuffer("state")).toString())
+        .all();
+  }
+
+  @Test
+  void theCopyIsDeletedAfterTheStep() {
+    Workflows failing = run(manager(/* isFixed= */ false));
+    ring("1", "a");
+    visitorsAfter(failing, HOUR.multipliedBy(2));
+    ring("1", "hunter2");
+    idle(failing);
+    assertThat(snapshotsOf("1")).anyMatch(it -> it.contains("hunter2"));
+    get(failing.stop());
+
+    visitorsAfter(run(manager(/* isFixed= */ true)), HOUR);
+
+    assertThat(snapshotsOf("1")).noneMatch(it -> it.contains("hunter2"));
+  }
+
+  @Test
+  void aWaitBehindAFailingDeadlineTimesOutAndNamesIt() {
+    Workflows workflows = run(manager(/* isFixed= */ false));
+    ring("1", "a");
+    visitorsAfter(workflows, HOUR.multipliedBy(2));
+    get(store.streams(name + "x", Whisper.class).append("1", new Whisper(name, "hello")));
+    idle(workflows);
+
+    assertThat(workflows.subscription(name).awaitHandled(name + "x|1", 1, Duration.ofSeconds(2)))
+        .failsWithin(Patience.LIMIT)
+        .withThrowableThat()
+        .havingCause()
+        .isInstanceOfSatisfying(
+            NotHandledException.class,
+            it -> assertThat(it.reason()).isEqualTo(NotHandledException.Reason.TIMED_OUT))
+        .withMessageContainingAll("deadline Wake", "has failed", "IllegalStateException");
+    ProcessReader reader =
+        ProcessReader.of(store, name, (event, type) -> Optional.of(event.payloadAs(type)));
+    assertThat(get(workflows.waitingEvents(name, "1")))
+        .isEqualTo(get(reader.waitingEvents("1")))
+        .singleElement()
+        .satisfies(it -> assertThat(it.streamId() + "@" + it.version()).isEqualTo(name + "x|1@1"))
+        .satisfies(it -> assertThat(it.waitsFor()).startsWith("deadline Wake"));
+  }
+
+  @Test
+  void aWaitFindsTheProcessOfAnEventThatIsDeleted() {
+    letWait(List.of("1"));
+    delete("1");
+    Workflows failing = run(manager(/* isFixed= */ false));
+
+    assertThat(failing.subscription(name).awaitHandled(name + "x|1", 1, Duration.ofSeconds(3)))
+        .failsWithin(Patience.LIMIT)
+        .withThrowableThat()
+        .withMessageContaining("waits in process '1' for deadline Wake");
+
+    get(failing.stop());
+    Workflows fixed = run(manager(/* isFixed= */ true));
+    get(fixed.subscription(name).awaitHandled(name + "x|1", 1, Patience.LIMIT));
+    assertThat(stored("1")).contains(new Visit("1"));
+  }
+
+  @Test
+  void aWaitBehindAParkedCommandNamesIt() {
+    beforeDecision =
+        command -> {
+          throw new IllegalArgumentException("a bug");
+        };
+    Workflows workflows =
+        run(onRing((step, it) -> step.send("hall", new Visit(it.who()))).inStrictOrder());
+    ring("1", "first");
+    idle(workflows);
+    ring("1", "second");
+    idle(workflows);
+
+    assertThat(get(workflows.waitingEvents(name, "1")))
+        .singleElement()
+        .satisfies(it -> assertThat(it.waitsFor()).contains("command Visit to 'hall'", "parked"));
+  }
+
   /** Adds an exclamation mark, and doubles the word {@code split}. */
   private static List<JsonEvent> upcast(JsonEvent event) {
     String words = event.object().get("words").asText();
@@ -108,15 +220,8 @@ class WaitingEventsTest extends WorkflowsFixture {
     letWait(List.of("kept", "deleted", "split"));
     delete("deleted");
 
-    String type = get(store.readStream(name + "x|kept")).events().get(0).type();
-    JsonEventSerializer.Builder serializer =
-        JsonEventSerializer.lossless()
-            .register(type, Whisper.class, 2)
-            .upcaster(type, 1, Set.of(), WaitingEventsTest::upcast);
-    List.of(WorkflowEvent.class, Signal.class, Wake.class, Doors.Command.class, Doors.Event.class)
-        .forEach(serializer::register);
-    EventStore newBuild =
-        options.apply(EventStore.builder(system)).serializer(serializer.build()).start();
+    EventStore newBuild = upcastingStore(name + "x|kept");
+
     Workflows workflows = start(builder(newBuild).run(manager(/* isFixed= */ true)));
 
     assertThat(visitorsAfter(workflows, HOUR)).containsExactlyInAnyOrder("kept!", "deleted!");
@@ -124,5 +229,31 @@ class WaitingEventsTest extends WorkflowsFixture {
         .isNotEmpty()
         .allMatch(it -> it.streamId().equals(name + ".process|split"))
         .anyMatch(it -> it.error().contains("into 2 parts"));
+  }
+
+  @Test
+  void thePartsOfAnEventThatWasSplitBeforeItsWaitAreAllTaken() {
+    letWait(List.of("1"));
+    get(store.streams(name + "x", Whisper.class).append("1", new Whisper(name, "split")));
+    EventStore newBuild = upcastingStore(name + "x|1");
+    Workflows failing = start(builder(newBuild).run(manager(/* isFixed= */ false)));
+    idle(failing);
+    assertThat(get(failing.waitingEvents(name, "1"))).hasSize(3);
+    get(failing.stop());
+
+    Workflows fixed = start(builder(newBuild).run(manager(/* isFixed= */ true)));
+
+    assertThat(visitorsAfter(fixed, HOUR)).containsExactly("1!", "split!", "split!");
+  }
+
+  private EventStore upcastingStore(String whispers) {
+    String type = get(store.readStream(whispers)).events().get(0).type();
+    JsonEventSerializer.Builder serializer =
+        JsonEventSerializer.lossless()
+            .register(type, Whisper.class, 2)
+            .upcaster(type, 1, Set.of(), WaitingEventsTest::upcast);
+    List.of(WorkflowEvent.class, Signal.class, Wake.class, Doors.Command.class, Doors.Event.class)
+        .forEach(serializer::register);
+    return options.apply(EventStore.builder(system)).serializer(serializer.build()).start();
   }
 }

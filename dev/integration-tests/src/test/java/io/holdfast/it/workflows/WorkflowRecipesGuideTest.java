@@ -135,11 +135,15 @@ class WorkflowRecipesGuideTest {
 
   record CalledOff(int tickets) {}
 
-  record VoidTicket() {}
+  record Reinstated() {}
 
   record Remaining(int from, int to) {}
 
+  record VoidTicket(Remaining rest) {}
+
   static class Tickets {
+    static final int CHUNK = 100;
+
     static final ProcessManager<Void, Void> VOIDING =
         ProcessManager.named("Voiding")
             .inStrictOrder()
@@ -148,17 +152,28 @@ class WorkflowRecipesGuideTest {
                 "Concert",
                 CalledOff.class,
                 (step, off) -> some(step, new Remaining(0, off.tickets())))
+            .on("Concert", Reinstated.class, (step, it) -> step.end())
+            .onAccepted(VoidTicket.class, Tickets::answered)
+            .onRefused(VoidTicket.class, (step, refusal) -> answered(step, refusal.payload()))
             .onDeadline(Remaining.class, Tickets::some);
 
     static Step<Void, Void> some(Step<Void, Void> step, Remaining rest) {
-      int end = Math.min(rest.from() + 100, rest.to());
       Step<Void, Void> next = step;
-      for (int ticket = rest.from(); ticket < end; ticket++) {
-        next = next.send(step.processId() + "-" + ticket, new VoidTicket());
+      for (int ticket = rest.from(); ticket < Math.min(rest.from() + CHUNK, rest.to()); ticket++) {
+        next =
+            next.send(
+                step.processId() + "-" + ticket,
+                new VoidTicket(new Remaining(ticket + 1, rest.to())));
       }
-      return end == rest.to()
-          ? next.end()
-          : next.schedule(Duration.ZERO, new Remaining(end, rest.to()));
+      return next;
+    }
+
+    static Step<Void, Void> answered(Step<Void, Void> step, VoidTicket command) {
+      Remaining rest = command.rest();
+      if (rest.from() == rest.to()) {
+        return step.end();
+      }
+      return rest.from() % CHUNK == 0 ? step.schedule(Duration.ZERO, rest) : step;
     }
   }
 
@@ -199,6 +214,7 @@ class WorkflowRecipesGuideTest {
                   RecordOutcome.class,
                   EmailSet.class,
                   CalledOff.class,
+                  Reinstated.class,
                   VoidTicket.class,
                   Remaining.class))
           .start();
@@ -302,5 +318,23 @@ class WorkflowRecipesGuideTest {
 
     List<String> tickets = IntStream.range(0, 1_000).mapToObj(i -> "Ticket|c-" + i).toList();
     assertThat(get(store.getStreamVersions(tickets)).values()).containsOnly(1L);
+  }
+
+  @Test
+  @Tag("slow")
+  void anEventStopsItAfterTheCurrentPart() {
+    TypedStreams<Object> concerts = store.streams("Concert", Object.class);
+    get(concerts.append("c", new CalledOff(600), new Reinstated()));
+    Workflows workflows =
+        Workflows.builder(store)
+            .service(VoidTicket.class, this.<VoidTicket>storingCommands("Ticket"))
+            .run(Tickets.VOIDING)
+            .start();
+    get(workflows.awaitIdle(Patience.LIMIT));
+
+    List<String> tickets = IntStream.range(0, 600).mapToObj(i -> "Ticket|c-" + i).toList();
+    assertThat(get(store.getStreamVersions(tickets)).values())
+        .filteredOn(it -> it > 0)
+        .hasSize(100);
   }
 }

@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -80,6 +81,11 @@ abstract class WorkflowsFixture {
 
   abstract TestCluster.Node start(UnaryOperator<EventStoreBuilder> builder);
 
+  /** The clock of the store and of its managers. */
+  InstantSource time() {
+    return clock;
+  }
+
   @BeforeAll
   void startStore(@TempDir Path folder) throws IOException {
     String key = Base64.getEncoder().encodeToString(new byte[32]);
@@ -101,7 +107,7 @@ abstract class WorkflowsFixture {
             builder ->
                 builder
                     .serializer(serializer)
-                    .clock(clock)
+                    .clock(time())
                     .redaction(
                         (type, payload) ->
                             payload instanceof Whisper it && it.words().equals("redacted")
@@ -137,7 +143,7 @@ abstract class WorkflowsFixture {
 
   Workflows.Builder builder(EventStore view) {
     return Workflows.builder(view)
-        .clock(clock)
+        .clock(time())
         .service(Doors.Command.class, Doors.on(view, command -> beforeDecision.accept(command)));
   }
 

@@ -8,7 +8,9 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.eventstore.ManagerViews;
 import io.holdfast.internal.eventstore.ReadOnlyStore;
 import io.holdfast.workflows.ProcessReader;
+import io.holdfast.workflows.WaitingEvent;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -97,7 +99,21 @@ final class ProcessRoutes extends Responder {
                   ? withState(process, manager, id)
                   : CompletableFuture.completedFuture(json(process));
             })
+        .thenCombine(reader(manager).waitingEvents(id), ProcessRoutes::withWaitingEvents)
         .thenApply(Answers::ok);
+  }
+
+  private static ObjectNode withWaitingEvents(ObjectNode process, List<WaitingEvent> events) {
+    ArrayNode waiting = process.putArray("waitingEvents");
+    for (WaitingEvent event : events) {
+      waiting
+          .addObject()
+          .put("streamId", event.streamId())
+          .put("version", event.version())
+          .put("since", event.since().toString())
+          .put("waitsFor", event.waitsFor());
+    }
+    return process;
   }
 
   private CompletionStage<ObjectNode> withState(

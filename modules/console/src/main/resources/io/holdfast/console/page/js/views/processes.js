@@ -68,12 +68,13 @@ export function processView(root, { id: streamId, signal }) {
 
   async function load() {
     try {
-      const { version, ended, complete, messages, state, stateError } = await getExactly(`${managerPath(manager)}/${encodeURIComponent(id)}`, { signal });
+      const { version, ended, complete, messages, waitingEvents, state, stateError } = await getExactly(`${managerPath(manager)}/${encodeURIComponent(id)}`, { signal });
       show(facts, `${ended ? "Ended" : "Running"} · version ${number(version)}`);
       show(
         place,
         !complete && h("p", { class: "note warn" }, "Deadlines and commands may be missing: the stream is too long, or is not stored as plain JSON."),
         card("Deadlines and commands", messages.length > 0 ? table(HEADS, messages.map((message) => row(streamId, message))) : h("p", { class: "hint" }, "None is open or refused.")),
+        waitingEvents.length > 0 && card("Waiting events", table(["Event", "Since", "Waits for"], waitingEvents.map(waitingRow))),
         state !== undefined && card("State", pretty(state)),
         stateError && card("State", h("p", { class: "hint bad" }, stateError)),
       );
@@ -89,6 +90,11 @@ function row(streamId, message, ...first) {
   const { version, type, target, due, refusal, error } = message;
   const cells = [...first, h("a", { href: eventHref({ streamId, version }) }, type || `event ${version}`), target ? h("span", { class: "mono clamp" }, target) : type && "the process", due ? time(due) : "at once", status(message)];
   return tableRow(cells.map((cell) => h("td", {}, cell)), refusal ?? error);
+}
+
+function waitingRow({ streamId, version, since, waitsFor }) {
+  const cells = [h("a", { class: "mono clamp", href: eventHref({ streamId, version }) }, `${streamId} · ${version}`), time(since), waitsFor];
+  return tableRow(cells.map((cell) => h("td", {}, cell)));
 }
 
 function status({ due, failures, refusal }) {

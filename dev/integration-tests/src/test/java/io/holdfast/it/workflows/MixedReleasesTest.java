@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.it.workflows;
+
+import static io.holdfast.it.fixtures.Stages.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.holdfast.eventstore.Blocking;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.it.workflows.Doors.Visit;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.test.Patience;
+import io.holdfast.test.Release;
+import io.holdfast.testkit.CassandraExtension;
+import io.holdfast.workflows.ProcessManager;
+import io.holdfast.workflows.Step;
+import io.holdfast.workflows.WorkflowEvent;
+import io.holdfast.workflows.Workflows;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * A node of release 918bfe39 shares a manager with this build, and each takes over from the other.
+ */
+@Tag("slow")
+@Tag("feed")
+class MixedReleasesTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+  @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
+
+  private static final String NAME = "Checkout";
+
+  /** The program of both builds. Each payment follows a reminder, so most of them wait. */
+  static final class Service {
+    record Placed() {}
+
+    record Paid(String card) {}
+
+    record Remind() {}
+
+    static final EventSerializer SERIALIZER =
+        JsonEventSerializer.of(
+            WorkflowEvent.class,
+            Placed.class,
+            Paid.class,
+            Remind.class,
+            Visit.class,
+            Doors.Event.class);
+
+    /**
+     * Meanwhile, the reminders of the orders {@code held…} fail, so their payments keep waiting.
+     */
+    static volatile boolean isHolding;
+
+    static Step<Void, Void> visit(Step<Void, Void> step, String visitor) {
+      return step.send(step.processId(), new Visit(visitor));
+    }
+
+    static Workflows run(EventStore store) {
+      ProcessManager<Void, Void> manager =
+          ProcessManager.named(NAME)
+              .inStrictOrder()
+              .sends(Visit.class)
+              .on(
+                  "Order",
+                  Placed.class,
+                  (step, it) ->
+                      visit(step, "reserve").schedule(Duration.ofMillis(-1), new Remind()))
+              .on("Order", Paid.class, (step, it) -> visit(step, "ship").end())
+              .onAccepted(
+                  Visit.class,
+                  (step, it) -> it.visitor().equals("reserve") ? visit(step, "pack") : step)
+              .onDeadline(
+                  Remind.class,
+                  (step, it) -> {
+                    if (isHolding && step.processId().startsWith("held")) {
+                      throw new IllegalStateException("a bug");
+                    }
+                    return visit(step, "remind");
+                  });
+      return Workflows.builder(store)
+          .service(Visit.class, Doors.on(store, command -> {}))
+          .run(manager)
+          .start();
+    }
+
+    /** Each request says whether to hold, until one says to leave. */
+    public static void main(String[] arguments) throws IOException {
+      ReleasedProgram.asNode(
+          (system, requests) -> {
+            EventStore store = EventStore.builder(system).serializer(SERIALIZER).start();
+            Blocking.await(store.ready());
+            Blocking.await(run(store).subscription(NAME).started());
+            for (String next = requests.next(); !next.equals("leave"); next = requests.next()) {
+              isHolding = next.equals("hold");
+              ReleasedProgram.answer(next);
+            }
+            return "left";
+          });
+    }
+  }
+
+  private final String keyspace = KEYSPACES.empty();
+  private final List<String> orders = new ArrayList<>();
+  private EventStore store;
+
+  private List<String> order(String prefix, int count) {
+    List<String> ids = IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+    for (String id : ids) {
+      get(store.streams("Order", Object.class).append(id, new Service.Placed()));
+      get(store.streams("Order", Object.class).append(id, new Service.Paid("card of " + id)));
+    }
+    orders.addAll(ids);
+    return ids;
+  }
+
+  /** The first order is deleted, so that the next build needs the copy of its payment. */
+  private void letWait(String prefix, Workflows reader) {
+    List<String> ids = order(prefix, 10);
+    await()
+        .until(() -> ids.stream().allMatch(id -> get(reader.waitingEvents(NAME, id)).size() == 1));
+    await().until(() -> copies().contains("{\"card\":\"card of %s\"}".formatted(ids.get(0))));
+    get(store.deleteStream("Order|" + ids.get(0), ExpectedVersion.any()));
+  }
+
+  private List<String> copies() {
+    return CASSANDRA
+        .session()
+        .execute("SELECT state FROM %s.stream_snapshots".formatted(keyspace))
+        .all()
+        .stream()
+        .map(row -> StandardCharsets.UTF_8.decode(row.getByteBuffer("state")).toString())
+        .filter(it -> it.contains("card of"))
+        .toList();
+  }
+
+  private void awaitAllShipped() {
+    for (String id : orders) {
+      await().pollDelay(Duration.ZERO).until(() -> Doors.visitors(store, id).contains("ship"));
+      assertThat(Doors.visitors(store, id))
+          .as(id)
+          .containsExactly("reserve", "pack", "remind", "ship");
+    }
+  }
+
+  @Test
+  void eachOrderShipsOnceThroughARolloutARollbackAndASecondRollout() throws Exception {
+    try (TestCluster cluster =
+            TestCluster.start(
+                CASSANDRA, keyspace, 1, "", builder -> builder.serializer(Service.SERIALIZER));
+        ReleasedProgram old =
+            ReleasedProgram.start(
+                new Release("918bfe39"),
+                TestConfig.node(
+                    CASSANDRA, keyspace, ReleasedProgram.joining(cluster.node(0).system())),
+                Service.class,
+                "")) {
+      store = cluster.store(0);
+      assertThat(old.ask("hold")).isEqualTo("hold");
+      Service.isHolding = true;
+      order("before", 20);
+
+      Workflows first = Service.run(store);
+      get(first.subscription(NAME).rescale(4));
+      await()
+          .until(
+              () -> IntStream.range(0, 4).filter(first.subscription(NAME)::runsHere).count() == 2);
+      order("beside", 100);
+      letWait("heldBeside", first);
+
+      order("rollback", 20);
+      get(first.stop());
+      old.ask("release");
+      awaitAllShipped();
+      assertThat(copies()).as("that release deletes none").isNotEmpty();
+
+      old.ask("hold");
+      letWait("heldByOld", first);
+      Service.isHolding = false;
+      Workflows second = Service.run(store);
+      order("again", 20);
+      assertThat(old.ask("leave")).isEqualTo("left");
+      awaitAllShipped();
+
+      get(second.awaitIdle(Patience.LIMIT));
+      assertThat(get(second.subscription(NAME).parked())).isEmpty();
+      // A node looks for left copies when it takes the deadlines over, and then only every ten
+      // minutes.
+      get(second.stop());
+      Service.run(store);
+      await().untilAsserted(() -> assertThat(copies()).isEmpty());
+    }
+  }
+}
