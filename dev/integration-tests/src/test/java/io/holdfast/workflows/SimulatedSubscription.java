@@ -10,6 +10,8 @@ import io.holdfast.eventstore.subscription.PositionLog;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.workflows.common.Host;
+import io.holdfast.internal.workflows.common.StageFailures;
 import io.holdfast.workflows.SimulatedStore.Bug;
 import java.time.Instant;
 import java.util.ArrayList;

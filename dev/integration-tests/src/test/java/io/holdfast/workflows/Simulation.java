@@ -15,6 +15,15 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.workflows.Dispatch;
+import io.holdfast.internal.workflows.Engine;
+import io.holdfast.internal.workflows.process.Routing;
+import io.holdfast.internal.workflows.process.Targets;
+import io.holdfast.internal.workflows.progress.Positions;
+import io.holdfast.internal.workflows.timers.DeadlineRunner;
+import io.holdfast.internal.workflows.timers.Firings;
+import io.holdfast.internal.workflows.timers.TimingWheel;
+import io.holdfast.internal.workflows.timers.Watermark;
 import io.holdfast.it.workflows.Doors;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -308,7 +317,14 @@ final class Simulation {
     Targets targets = new Targets(Map.of(Doors.Command.class, Doors.on(view, command -> {})));
     InstantSource own =
         bug == Bug.EVENTS_OVERTAKE_DEADLINES ? InstantSource.fixed(Instant.EPOCH) : time;
-    return new Engine(TRIP, new Routing(TRIP, view), targets, wheel, own, subscription, () -> {});
+    return new Engine(
+        TRIP.definition(),
+        new Routing(TRIP.definition(), view),
+        targets,
+        wheel,
+        own,
+        subscription,
+        () -> {});
   }
 
   /** Handles the feed, or runs deadlines. */
@@ -349,7 +365,8 @@ final class Simulation {
                 connect(400),
                 InstantSource.offset(time, Duration.ofMillis(bug == Bug.FIRES_EARLY ? 1 : 0)),
                 slot -> {});
-        Watermark watermark = new Watermark(subscription, new Routing(TRIP, store), () -> {});
+        Watermark watermark =
+            new Watermark(subscription, new Routing(TRIP.definition(), store), () -> {});
         runner = new DeadlineRunner(wheel, watermark, this, () -> {});
       }
       if (random.nextInt(4) == 0) {

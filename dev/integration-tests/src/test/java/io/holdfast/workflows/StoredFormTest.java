@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
+import io.holdfast.internal.workflows.Engine;
+import io.holdfast.internal.workflows.common.Host;
+import io.holdfast.internal.workflows.common.Memos;
+import io.holdfast.internal.workflows.intake.Inputs;
+import io.holdfast.internal.workflows.process.ProcessState;
+import io.holdfast.internal.workflows.process.Routing;
+import io.holdfast.internal.workflows.process.Targets;
+import io.holdfast.internal.workflows.progress.FormerMarks;
+import io.holdfast.internal.workflows.progress.FormerOffers;
+import io.holdfast.internal.workflows.progress.Offer;
+import io.holdfast.internal.workflows.progress.ProgressLog;
+import io.holdfast.internal.workflows.timers.TimingWheel;
 import static io.holdfast.eventstore.Blocking.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,8 +79,8 @@ class StoredFormTest {
     Host host = new SimulatedSubscription(List.of(), new Random(1), SimulatedStore.Bug.NONE);
     Inputs inputs =
         new Engine(
-                manager,
-                new Routing(manager, store),
+                manager.definition(),
+                new Routing(manager.definition(), store),
                 targets,
                 wheel,
                 InstantSource.system(),

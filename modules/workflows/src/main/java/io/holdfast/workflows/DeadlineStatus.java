@@ -12,9 +12,9 @@ package io.holdfast.workflows;
  *     deadlines since it started. During an interruption, it neither fires nor counts deadlines
  */
 public record DeadlineStatus(long overdue, long failing, long interruptions) {
-  static final DeadlineStatus NONE = new DeadlineStatus(0, 0, 0);
+  public static final DeadlineStatus NONE = new DeadlineStatus(0, 0, 0);
 
-  DeadlineStatus plus(DeadlineStatus other) {
+  public DeadlineStatus plus(DeadlineStatus other) {
     return new DeadlineStatus(
         overdue + other.overdue, failing + other.failing, interruptions + other.interruptions);
   }

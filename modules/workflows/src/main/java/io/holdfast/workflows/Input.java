@@ -4,6 +4,7 @@ package io.holdfast.workflows;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.decider.CommandRefusedException;
+import io.holdfast.internal.workflows.process.LostCommand;
 
 /** Something to which a process reacts. Only tests need to create one; see {@link #event}. */
 public sealed interface Input {

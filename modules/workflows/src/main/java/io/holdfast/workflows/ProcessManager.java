@@ -7,6 +7,8 @@ import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.StateSnapshots;
 import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.workflows.common.Requirements;
+import io.holdfast.internal.workflows.process.Definition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -153,7 +155,11 @@ public final class ProcessManager<S, E> {
   public ProcessManager<S, E> from(FeedOffset offset) {
     return withOptions(
         new Options<>(
-            requireNonNull(offset, "offset"), storedName(), snapshots(), retention(), isStrict()));
+            requireNonNull(offset, "offset"),
+            options.storedName(),
+            options.snapshots(),
+            options.retention(),
+            options.isStrict()));
   }
 
   /**
@@ -163,7 +169,12 @@ public final class ProcessManager<S, E> {
    */
   public ProcessManager<S, E> storedAs(String firstName) {
     return withOptions(
-        new Options<>(from(), checked(firstName), snapshots(), retention(), isStrict()));
+        new Options<>(
+            options.from(),
+            checked(firstName),
+            options.snapshots(),
+            options.retention(),
+            options.isStrict()));
   }
 
   /**
@@ -173,7 +184,12 @@ public final class ProcessManager<S, E> {
   public ProcessManager<S, E> withSnapshots(StateSnapshots<S> snapshots) {
     requireNonNull(snapshots, "snapshots");
     return withOptions(
-        new Options<>(from(), storedName(), Optional.of(snapshots), retention(), isStrict()));
+        new Options<>(
+            options.from(),
+            options.storedName(),
+            Optional.of(snapshots),
+            options.retention(),
+            options.isStrict()));
   }
 
   /**
@@ -190,7 +206,12 @@ public final class ProcessManager<S, E> {
               .formatted(name(), delay, MAX_RETENTION.toDays()));
     }
     return withOptions(
-        new Options<>(from(), storedName(), snapshots(), Optional.of(delay), isStrict()));
+        new Options<>(
+            options.from(),
+            options.storedName(),
+            options.snapshots(),
+            Optional.of(delay),
+            options.isStrict()));
   }
 
   /**
@@ -202,7 +223,12 @@ public final class ProcessManager<S, E> {
    */
   public ProcessManager<S, E> inStrictOrder() {
     return withOptions(
-        new Options<>(from(), storedName(), snapshots(), retention(), /* isStrict= */ true));
+        new Options<>(
+            options.from(),
+            options.storedName(),
+            options.snapshots(),
+            options.retention(),
+            /* isStrict= */ true));
   }
 
   private ProcessManager<S, E> withOptions(Options<S> changed) {
@@ -300,7 +326,7 @@ public final class ProcessManager<S, E> {
     Set<Class<?>> types = new LinkedHashSet<>(List.of(WorkflowEvent.class, core.eventType()));
     types.addAll(commandTypes);
     rulesFor(Input.Deadline.class).forEach(rule -> types.add(rule.payloadType()));
-    snapshots().ifPresent(given -> types.add(given.stateType()));
+    options.snapshots().ifPresent(given -> types.add(given.stateType()));
     types.remove(Void.class);
     return types;
   }
@@ -357,67 +383,6 @@ public final class ProcessManager<S, E> {
     return rules.stream().filter(rule -> !rule.entityType().isEmpty());
   }
 
-  FeedOffset from() {
-    return options.from();
-  }
-
-  Optional<Duration> retention() {
-    return options.retention();
-  }
-
-  boolean isStrict() {
-    return options.isStrict();
-  }
-
-  boolean reactsToRefusals() {
-    return rulesFor(Input.Refusal.class).findAny().isPresent();
-  }
-
-  boolean reactsToAnswers() {
-    return reactsToRefusals()
-        || rulesFor(Input.Event.class).anyMatch(rule -> rule.entityType().isEmpty());
-  }
-
-  String storedName() {
-    return options.storedName();
-  }
-
-  Optional<StateSnapshots<S>> snapshots() {
-    return options.snapshots();
-  }
-
-  /** Names the events that the functions take, in a fixed order. */
-  List<String> inputTypes() {
-    return entityRules().map(Rule::inputType).sorted().toList();
-  }
-
-  Optional<String> inputTypeOf(Input.Event event) {
-    return ruleFor(event).map(Rule::inputType);
-  }
-
-  /** Whether all events of an entity of this type go to the process with the entity's id. */
-  boolean usesEntityIds(String entityType) {
-    return entityRules()
-        .filter(rule -> rule.entityType().equals(entityType))
-        .allMatch(rule -> rule.processId().equals(ENTITY_ID));
-  }
-
-  Class<E> eventType() {
-    return core.eventType();
-  }
-
-  List<Class<?>> commandTypes() {
-    return commandTypes;
-  }
-
-  List<String> entityTypes() {
-    return entityRules().map(Rule::entityType).distinct().toList();
-  }
-
-  boolean isMessage(Object payload) {
-    return isCommand(payload) || ruleFor(new Input.Deadline(payload)).isPresent();
-  }
-
   private boolean isCommand(Object payload) {
     return commandTypes.stream().anyMatch(type -> type.isInstance(payload));
   }
@@ -438,5 +403,94 @@ public final class ProcessManager<S, E> {
     return new IllegalArgumentException(
         "process '%s' %s a %s, which it has not declared; name this class in ProcessManager.%s"
             .formatted(name(), verb, message.getClass().getName(), method));
+  }
+
+  Definition<S, E> definition() {
+    return new Inside();
+  }
+
+  private final class Inside implements Definition<S, E> {
+    @Override
+    public ProcessManager<S, E> manager() {
+      return ProcessManager.this;
+    }
+
+    @Override
+    public FeedOffset from() {
+      return options.from();
+    }
+
+    @Override
+    public Optional<Duration> retention() {
+      return options.retention();
+    }
+
+    @Override
+    public boolean isStrict() {
+      return options.isStrict();
+    }
+
+    @Override
+    public boolean reactsToRefusals() {
+      return rulesFor(Input.Refusal.class).findAny().isPresent();
+    }
+
+    @Override
+    public boolean reactsToAnswers() {
+      return reactsToRefusals()
+          || rulesFor(Input.Event.class).anyMatch(rule -> rule.entityType().isEmpty());
+    }
+
+    @Override
+    public String storedName() {
+      return options.storedName();
+    }
+
+    @Override
+    public Optional<StateSnapshots<S>> snapshots() {
+      return options.snapshots();
+    }
+
+    @Override
+    public List<String> inputTypes() {
+      return entityRules().map(Rule::inputType).sorted().toList();
+    }
+
+    @Override
+    public Optional<String> inputTypeOf(Input.Event event) {
+      return ruleFor(event).map(Rule::inputType);
+    }
+
+    @Override
+    public boolean usesEntityIds(String entityType) {
+      return entityRules()
+          .filter(rule -> rule.entityType().equals(entityType))
+          .allMatch(rule -> rule.processId().equals(ENTITY_ID));
+    }
+
+    @Override
+    public Class<E> eventType() {
+      return core.eventType();
+    }
+
+    @Override
+    public List<Class<?>> commandTypes() {
+      return commandTypes;
+    }
+
+    @Override
+    public List<String> entityTypes() {
+      return entityRules().map(Rule::entityType).distinct().toList();
+    }
+
+    @Override
+    public boolean isMessage(Object payload) {
+      return isCommand(payload) || ruleFor(new Input.Deadline(payload)).isPresent();
+    }
+
+    @Override
+    public void requireDeadline(Object message) {
+      ProcessManager.this.requireDeadline(message);
+    }
   }
 }

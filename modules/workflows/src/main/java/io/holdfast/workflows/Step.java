@@ -3,6 +3,7 @@ package io.holdfast.workflows;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.workflows.process.ProcessState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

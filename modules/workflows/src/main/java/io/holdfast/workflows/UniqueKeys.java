@@ -10,6 +10,7 @@ import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Commands;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StreamDecider;
+import io.holdfast.internal.workflows.common.Requirements;
 import io.holdfast.workflows.WorkflowEvent.UniqueKeyClaimed;
 import io.holdfast.workflows.WorkflowEvent.UniqueKeyReleased;
 import java.nio.ByteBuffer;

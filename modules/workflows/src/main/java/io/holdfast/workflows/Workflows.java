@@ -9,6 +9,11 @@ import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.internal.eventstore.Destination;
+import io.holdfast.internal.workflows.Inspection;
+import io.holdfast.internal.workflows.RunningManager;
+import io.holdfast.internal.workflows.common.Requirements;
+import io.holdfast.internal.workflows.common.StageFailures;
+import io.holdfast.internal.workflows.process.Targets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -112,10 +117,11 @@ public final class Workflows {
       requireNonNull(manager, "manager");
       for (ProcessManager<?, ?> other : managers) {
         boolean sharesName = other.name().equals(manager.name());
-        if (sharesName || other.storedName().equals(manager.storedName())) {
+        if (sharesName
+            || other.definition().storedName().equals(manager.definition().storedName())) {
           throw new IllegalArgumentException(
               "two process managers are named '%s'; give each a name of its own"
-                  .formatted(sharesName ? manager.name() : manager.storedName()));
+                  .formatted(sharesName ? manager.name() : manager.definition().storedName()));
         }
       }
       managers.add(manager);
@@ -148,7 +154,8 @@ public final class Workflows {
       Map<String, RunningManager> checked = new LinkedHashMap<>();
       for (ProcessManager<?, ?> manager : managers) {
         checked.put(
-            manager.name(), new RunningManager(system, store, manager, targets, clock, worked));
+            manager.name(),
+            new RunningManager(system, store, manager.definition(), targets, clock, worked));
       }
       try {
         checked.forEach(workflows::start);

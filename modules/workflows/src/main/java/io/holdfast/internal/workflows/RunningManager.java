@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.workflows;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.internal.eventstore.ManagerViews;
+import io.holdfast.internal.workflows.process.Definition;
+import io.holdfast.internal.workflows.process.Routing;
+import io.holdfast.internal.workflows.process.Targets;
+import io.holdfast.internal.workflows.progress.Positions;
+import io.holdfast.internal.workflows.timers.DeadlineThread;
+import io.holdfast.internal.workflows.timers.TimingWheel;
+import io.holdfast.workflows.DeadlineStatus;
+import io.holdfast.workflows.ManagerStatus;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/** A manager on one node: its subscription, and the thread that fires its deadlines. */
+public final class RunningManager {
+  private static final int MAX_BATCH = 500;
+
+  public final DeadlineThread deadlines;
+  public final Inspection inspection;
+
+  private final ActorSystem<?> system;
+  private final Definition<?, ?> definition;
+  private final NodeHost host;
+  private final Engine engine;
+  private final Runnable worked;
+  private volatile @Nullable DurableSubscription subscription;
+
+  /**
+   * Starts nothing yet.
+   *
+   * @param worked runs after each call that may have caused more work
+   * @throws IllegalArgumentException if a command of the manager could not be sent
+   */
+  public RunningManager(
+      ActorSystem<?> system,
+      EventStore store,
+      Definition<?, ?> definition,
+      Targets targets,
+      InstantSource clock,
+      Runnable worked) {
+    Routing routing = new Routing(definition, store);
+    this.system = system;
+    this.definition = definition;
+    this.worked = worked;
+    this.host = new NodeHost(system, store, definition.name());
+    TimingWheel wheel =
+        new TimingWheel(definition.storedName(), routing.processes().store(), clock, this::grown);
+    this.engine = new Engine(definition, routing, targets, wheel, clock, host, worked);
+    this.deadlines = new DeadlineThread(system, definition.storedName(), wheel, engine, host);
+    this.inspection = new Inspection(definition.storedName(), engine, deadlines.wheel);
+  }
+
+  private void grown(String slot) {
+    deadlines.grown(slot);
+  }
+
+  @SuppressWarnings("deprecation") // The caller may have chosen the actor system.
+  public void start() {
+    Dispatch dispatch = new Dispatch(engine, deadlines.wheel, host);
+    Positions positions = new Positions(engine, deadlines.wheel, host);
+    TypedStreams<Object> processes = engine.routing.processes();
+    DurableSubscription started =
+        DurableSubscription.named(processes.entityType())
+            .filter(engine.routing.filter())
+            .from(definition.from())
+            .onFailure(FailurePolicy.parkStream())
+            .refuseSkipping()
+            .positionLog(positions)
+            .deferredEvents(
+                new AwaitedSteps(definition, inspection, host, () -> status().waitsFor()))
+            .startInBatches(
+                system,
+                processes.store(),
+                MAX_BATCH,
+                events ->
+                    dispatch
+                        .handle(events)
+                        .thenRun(() -> positions.passed(events))
+                        .whenComplete((done, failure) -> worked.run()));
+    subscription = started;
+    host.subscription.complete(started);
+    deadlines.start();
+    ManagerViews.of(system)
+        .add(
+            this,
+            new ManagerViews.View(
+                processes.store(),
+                definition.storedName(),
+                () -> status().waitsFor(),
+                engine.processes::stateAt));
+  }
+
+  public DurableSubscription subscription() {
+    return requireNonNull(subscription);
+  }
+
+  public ManagerStatus status() {
+    DeadlineStatus counts = deadlines.status();
+    Optional<String> waitsFor = counts.overdue() > 0 ? deadlines.waitsFor() : Optional.empty();
+    return new ManagerStatus(counts, waitsFor, engine.refusals.count());
+  }
+
+  public void stopDeadlines() {
+    ManagerViews.of(system).remove(this);
+    host.stop();
+    deadlines.stop();
+  }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.workflows.common;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.workflows.WorkflowEvent;
+import java.util.Set;
+
+/** Checks that processes and unique keys share. */
+public final class Requirements {
+  private static final int MAX_NAME_LENGTH = 100;
+
+  private Requirements() {}
+
+  /** A name that begins the ids of streams. */
+  public static String name(String what, String name) {
+    if (requireNonNull(name, "name").isEmpty()
+        || name.length() > MAX_NAME_LENGTH
+        || name.contains("|")) {
+      throw new IllegalArgumentException(
+          "%s is '%s', but must have 1–%s characters, and no '|'; choose another one"
+              .formatted(what, name, MAX_NAME_LENGTH));
+    }
+    return name;
+  }
+
+  /** A serializer that names no types at all cannot be checked; its first append is rejected. */
+  public static void knowsWorkflowEvents(EventStore store) {
+    Set<String> known = store.knownTypes().keySet();
+    for (Class<?> type : WorkflowEvent.class.getPermittedSubclasses()) {
+      if (!known.isEmpty() && !known.contains(type.getSimpleName())) {
+        throw new IllegalArgumentException(
+            "the store's serializer does not know the event type '%s'; register %s with it, beside your own events"
+                .formatted(type.getSimpleName(), WorkflowEvent.class.getName()));
+      }
+    }
+  }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.workflows.process;
+
+import io.holdfast.eventstore.decider.StateSnapshots;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.workflows.Input;
+import io.holdfast.workflows.ProcessManager;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** A {@link ProcessManager}, with the options and rules that its public methods do not show. */
+public interface Definition<S, E> {
+  ProcessManager<S, E> manager();
+
+  default String name() {
+    return manager().name();
+  }
+
+  String storedName();
+
+  FeedOffset from();
+
+  Optional<Duration> retention();
+
+  Optional<StateSnapshots<S>> snapshots();
+
+  boolean isStrict();
+
+  boolean reactsToRefusals();
+
+  boolean reactsToAnswers();
+
+  /** Names the events that the functions take, in a fixed order. */
+  List<String> inputTypes();
+
+  Optional<String> inputTypeOf(Input.Event event);
+
+  /** Whether all events of an entity of this type go to the process with the entity's id. */
+  boolean usesEntityIds(String entityType);
+
+  Class<E> eventType();
+
+  List<Class<?>> commandTypes();
+
+  List<String> entityTypes();
+
+  boolean isMessage(Object payload);
+
+  /** Throws an {@link IllegalArgumentException} unless a function takes this deadline. */
+  void requireDeadline(Object message);
+}

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.workflows.sending;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.ReadStreamResult;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.eventstore.decider.CommandRefusedException;
+import io.holdfast.eventstore.decider.Decided;
+import io.holdfast.internal.workflows.common.Loop;
+import io.holdfast.internal.workflows.common.Memos;
+import io.holdfast.internal.workflows.common.Reads;
+import io.holdfast.internal.workflows.common.StageFailures;
+import io.holdfast.internal.workflows.common.WarningSummary;
+import io.holdfast.internal.workflows.process.Definition;
+import io.holdfast.internal.workflows.process.LostCommand;
+import io.holdfast.internal.workflows.process.ProcessDecider.Answer;
+import io.holdfast.internal.workflows.process.ProcessState;
+import io.holdfast.internal.workflows.process.ProcessStreams;
+import io.holdfast.internal.workflows.process.StoredMessage;
+import io.holdfast.internal.workflows.process.Targets;
+import io.holdfast.workflows.Input;
+import io.holdfast.workflows.ProcessInfo;
+import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores, counts and finds the refusals of a manager's commands. Thread-safe.
+ *
+ * <p>The answer's metadata has the class of the exception. Its message may quote the command or the
+ * target's state, so it belongs to their subjects. It is saved as a snapshot of the process, which
+ * can be encrypted for a given subject. With several subjects, it is not saved.
+ */
+public final class Refusals {
+  private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.workflows.Refusals");
+  public static final String EXCEPTION = "refusal";
+  private static final String SNAPSHOT_PREFIX = "refusal-";
+  private static final int MAX_LISTED = 100;
+
+  private final Definition<?, ?> definition;
+  private final ProcessStreams processes;
+  private final EventStore store;
+  private final Targets targets;
+  private final AtomicLong count = new AtomicLong();
+  private final WarningSummary afterTheEnd = new WarningSummary();
+  private final WarningSummary withoutFunction = new WarningSummary();
+
+  public Refusals(
+      Definition<?, ?> definition, ProcessStreams processes, EventStore store, Targets targets) {
+    this.definition = definition;
+    this.processes = processes;
+    this.store = store;
+    this.targets = targets;
+  }
+
+  public long count() {
+    return count.get();
+  }
+
+  /** Finds the class of a command that cannot be read, which selects its function for refusals. */
+  LostCommand lost(StoredMessage command) {
+    if (command.parts().isEmpty() || command.due().isPresent() || !definition.reactsToRefusals()) {
+      return new LostCommand(Void.class);
+    }
+    String type = command.event().type();
+    return new LostCommand(
+        store
+            .serializer()
+            .<Class<?>>map(it -> it.payloadClasses().get(type))
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "a command of type '%s' is erased, and the serializer's payloadClasses() has no class for it, so onRefused cannot be called; compensate it yourself, and discard it"
+                            .formatted(type))));
+  }
+
+  CompletionStage<Boolean> storeWithoutReaction(
+      StoredMessage command, CommandRefusedException reason, Throwable failure) {
+    LOG.warn(
+        "A discarded command of '{}' is not compensated, because onRefused has failed: {}",
+        command.envelope().streamId(),
+        StageFailures.storableText(failure, store));
+    return store(command, Answer.dropping(command.processId(), command.id()), reason, Set.of());
+  }
+
+  /**
+   * The answer comes first, because the refusal is not final without it.
+   *
+   * @param subjects those of the state on which the target has decided
+   */
+  CompletionStage<Boolean> store(
+      StoredMessage command, Answer answer, CommandRefusedException reason, Set<String> subjects) {
+    return processes
+        .answer(answer, command.metadata().with(EXCEPTION, reason.getClass().getName()))
+        .thenCompose(
+            stored -> {
+              if (stored.isEmpty()) {
+                return completedFuture(true);
+              }
+              count.incrementAndGet();
+              answer.input().ifPresent(input -> warnIfLost(command, input, stored.get()));
+              return saveMessage(command, subjects, String.valueOf(reason.getMessage()))
+                  .thenApply(done -> true);
+            });
+  }
+
+  private void warnIfLost(
+      StoredMessage command, Input refusal, Decided<? extends ProcessState<?>, Object> step) {
+    String process = command.envelope().streamId();
+    String text =
+        command.isGone()
+            ? "A command of '%s' is erased or dropped, and nobody receives the refusal: "
+                .formatted(process)
+            : "Stream '%s' has refused a %s of '%s', and nobody receives the refusal: "
+                .formatted(targets.streamOf(command), command.event().type(), process);
+    if (!definition.manager().reactsTo(refusal)) {
+      withoutFunction.warn(text + "the manager has no onRefused for it", null);
+    } else if (step.state().phase() == ProcessState.Phase.ENDED && step.events().size() == 1) {
+      afterTheEnd.warn(
+          text + "the process has ended; use endWhenAnswered() in place of end()", null);
+    }
+  }
+
+  private CompletionStage<Void> saveMessage(
+      StoredMessage command, Set<String> ofTarget, String message) {
+    Set<String> subjects = new HashSet<>(ofTarget);
+    if (!command.isGone()) {
+      Optional.ofNullable(command.parts().get(0).subject()).ifPresent(subjects::add);
+    }
+    if (subjects.size() > 1) {
+      return completedFuture(null);
+    }
+    return Memos.saveSnapshot(
+            store,
+            command.envelope().streamId(),
+            SNAPSHOT_PREFIX + command.id(),
+            process -> command.envelope().version(),
+            Memos.asState(message),
+            subjects.stream().findFirst().orElse(null))
+        .exceptionally(
+            failure -> {
+              LOG.debug(
+                  "The message of a refusal in '{}' is not saved",
+                  command.envelope().streamId(),
+                  failure);
+              return null;
+            });
+  }
+
+  /** The latest refusals of a process, oldest first. */
+  public CompletionStage<List<ProcessInfo.RefusedCommand>> of(
+      String processId, StreamInfo process) {
+    Map<String, StreamDomainEvent<?>> answers = new HashMap<>();
+    Predicate<ReadStreamResult> collect =
+        page -> {
+          for (StreamDomainEvent<?> event : page.events()) {
+            if (event.payload() instanceof ProcessCommandAnswered answer
+                && Memos.string(event, EXCEPTION).isPresent()
+                && answers.size() < MAX_LISTED) {
+              answers.put(answer.id(), event);
+            }
+          }
+          return answers.size() < MAX_LISTED;
+        };
+    List<ProcessInfo.RefusedCommand> found = new ArrayList<>();
+    return Reads.pages(store, process.streamId(), ReadStreamOptions.all().reversed(), collect)
+        .thenCompose(done -> processes.messages.withIds(processId, answers.keySet()))
+        .thenCompose(
+            commands ->
+                Loop.each(
+                    commands.stream().filter(command -> !command.parts().isEmpty()).toList(),
+                    command ->
+                        describe(process, command, requireNonNull(answers.get(command.id())))
+                            .thenAccept(found::add)))
+        .thenApply(done -> found);
+  }
+
+  private CompletionStage<ProcessInfo.RefusedCommand> describe(
+      StreamInfo process, StoredMessage command, StreamDomainEvent<?> answer) {
+    return store
+        .readSnapshot(process, SNAPSHOT_PREFIX + command.id(), /* schemaVersion= */ 1)
+        .thenApply(
+            saved ->
+                new ProcessInfo.RefusedCommand(
+                    command.toMessage(),
+                    answer.recordedAt(),
+                    Memos.string(answer, EXCEPTION).orElseThrow(),
+                    saved.flatMap(Memos::contentOf)));
+  }
+}
