@@ -156,14 +156,11 @@ class WaitingEventsTest extends WorkflowsFixture {
     get(store.streams(name + "x", Whisper.class).append("1", new Whisper(name, "hello")));
     idle(workflows);
 
-    assertThat(workflows.subscription(name).awaitHandled(name + "x|1", 1, Duration.ofSeconds(2)))
-        .failsWithin(Patience.LIMIT)
-        .withThrowableThat()
-        .havingCause()
-        .isInstanceOfSatisfying(
+    assertThat(failureOfShortWait(workflows))
+.isInstanceOfSatisfying(
             NotHandledException.class,
             it -> assertThat(it.reason()).isEqualTo(NotHandledException.Reason.TIMED_OUT))
-        .withMessageContainingAll("deadline Wake", "has failed", "IllegalStateException");
+        .hasMessageContainingAll("deadline Wake", "has failed", "IllegalStateException");
     ProcessReader reader =
         ProcessReader.of(store, name, (event, type) -> Optional.of(event.payloadAs(type)));
     assertThat(get(workflows.waitingEvents(name, "1")))
@@ -173,16 +170,18 @@ class WaitingEventsTest extends WorkflowsFixture {
         .satisfies(it -> assertThat(it.waitsFor()).startsWith("deadline Wake"));
   }
 
+  private Throwable failureOfShortWait(Workflows workflows) {
+    idle(workflows);
+    return get(workflows.subscription(name).awaitHandled(name + "x|1", 1, Duration.ofSeconds(3)).handle((done, failure) -> failure));
+  }
+
   @Test
   void aWaitFindsTheProcessOfAnEventThatIsDeleted() {
     letWait(List.of("1"));
     delete("1");
     Workflows failing = run(manager(/* isFixed= */ false));
 
-    assertThat(failing.subscription(name).awaitHandled(name + "x|1", 1, Duration.ofSeconds(3)))
-        .failsWithin(Patience.LIMIT)
-        .withThrowableThat()
-        .withMessageContaining("waits in process '1' for deadline Wake");
+    assertThat(failureOfShortWait(failing)).hasMessageContaining("waits in process '1' for deadline Wake");
 
     get(failing.stop());
     Workflows fixed = run(manager(/* isFixed= */ true));

@@ -1,15 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.workflows;
 
-import io.holdfast.internal.workflows.progress.Offer;
-import io.holdfast.internal.workflows.process.Definition;
-import io.holdfast.internal.workflows.process.ProcessState;
-import io.holdfast.internal.workflows.process.ProcessStreams;
-import io.holdfast.internal.workflows.common.Host;
-import io.holdfast.internal.workflows.common.Loop;
-import io.holdfast.internal.workflows.common.Reads;
-import io.holdfast.internal.workflows.common.StageFailures;
-import io.holdfast.workflows.WaitingEvent;
+import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -17,6 +10,15 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DeferredEvents;
+import io.holdfast.internal.workflows.common.Host;
+import io.holdfast.internal.workflows.common.Loop;
+import io.holdfast.internal.workflows.common.Reads;
+import io.holdfast.internal.workflows.common.StageFailures;
+import io.holdfast.internal.workflows.process.Definition;
+import io.holdfast.internal.workflows.process.ProcessState;
+import io.holdfast.internal.workflows.process.ProcessStreams;
+import io.holdfast.internal.workflows.progress.Offer;
+import io.holdfast.workflows.WaitingEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -75,26 +77,27 @@ record AwaitedSteps(
   /** Looks until nothing waits or the time is up. An outage fails only the last look. */
   private CompletionStage<Void> poll(Supplier<CompletionStage<List<Offer>>> look, long endNanos) {
     AtomicLong pauseMillis = new AtomicLong(MIN_PAUSE_MILLIS);
+    LongSupplier leftMillis = () -> TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
+    BooleanSupplier hasTime = () -> leftMillis.getAsLong() > 0 && !host.isStopped();
     return Loop.whileTrue(
         () ->
             StageFailures.caught(look)
-                .handle(
-                    (rest, failure) -> {
-                      long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
-                      boolean isLast = leftMillis <= 0 || host.isStopped();
-                      if (failure != null && (isLast || !StageFailures.isOutage(failure))) {
-                        return CompletableFuture.<Boolean>failedFuture(failure);
-                      } else if (isLast || (failure == null && rest.isEmpty())) {
-                        return completedFuture(false);
-                      }
-                      long pause =
-                          pauseMillis.getAndUpdate(it -> Math.min(2 * it, MAX_PAUSE_MILLIS));
-                      return CompletableFuture.supplyAsync(
-                          () -> true,
-                          CompletableFuture.delayedExecutor(
-                              Math.min(pause, leftMillis), TimeUnit.MILLISECONDS, host.executor()));
-                    })
-                .thenCompose(goesOn -> goesOn));
+                .thenApply(rest -> !rest.isEmpty() && hasTime.getAsBoolean())
+                .exceptionallyCompose(
+                    failure ->
+                        StageFailures.isOutage(failure) && hasTime.getAsBoolean()
+                            ? completedFuture(true)
+                            : failedFuture(failure))
+                .thenCompose(
+                    goesOn -> {
+                      long pause = pauseMillis.getAndUpdate(it -> Math.min(2 * it, MAX_PAUSE_MILLIS));
+                      return goesOn ? trueAfter(Math.min(pause, leftMillis.getAsLong())) : completedFuture(false);
+                    }));
+  }
+
+  private CompletionStage<Boolean> trueAfter(long millis) {
+    return CompletableFuture.supplyAsync(
+        () -> true, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, host.executor()));
   }
 
   /**
@@ -129,7 +132,12 @@ record AwaitedSteps(
     return events.stream()
         .flatMap(
             event ->
-                inspection.engine().routing.inputOf(event).flatMap(definition.manager()::processIdOf).stream()
+                inspection
+                    .engine()
+                    .routing
+                    .inputOf(event)
+                    .flatMap(definition.manager()::processIdOf)
+                    .stream()
                     .map(id -> Offer.of(event, id, /* afterVersion= */ 0)))
         .toList();
   }
