@@ -15,7 +15,6 @@ import io.holdfast.internal.journal.OwnerRequest;
 import io.holdfast.internal.journal.PartsRequest;
 import io.holdfast.internal.journal.StateWrite;
 import io.holdfast.internal.pekko.MessageCases;
-import io.holdfast.internal.pekko.OpenReplays;
 import io.holdfast.internal.pekko.PekkoVersion;
 import io.holdfast.internal.pekko.ReplayFilters;
 import io.holdfast.internal.pekko.ReplayRequest;
@@ -26,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -149,7 +147,6 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
         .match(StateWrite.class, write -> write.run(parts().writer()))
         .match(PartsRequest.class, request -> request.result().complete(parts()))
         .match(UnsettledStream.class, stream -> parts().maintenance().cutOffClaims().add(stream))
-        .match(ActorIdentity.class, OpenReplays.of(context().system())::onIdentity)
         .matchEquals(Maintain.INSTANCE, ignored -> parts().maintenance().run())
         .build()
         .onMessage();

@@ -53,6 +53,8 @@ public final class SnapshotOrigins implements Extension {
   }
 
   /**
+   * Records the answer to an actor's request for a snapshot.
+   *
    * @param latest if the actor has asked for its latest snapshot and has an answer, the snapshot's
    *     sequence number, or 0 for none
    */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import io.holdfast.internal.async.SharedThreads;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.async.Stages;
@@ -25,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,6 @@ public record ActorRecoveries(
     JournalSettings settings,
     OwnDeletions deletions,
     EventReplay events,
-    ActorRef journal,
     OutageBreaker breaker,
     Function<ReplayRequest, OptionalLong> latestSnapshots,
     Measurements measurements,
@@ -80,17 +79,16 @@ public record ActorRecoveries(
 
   /** A local actor always answers. A node that uses Pekko's proxy may have ended. */
   private CompletionStage<Void> whenTaken(ReplayRequest request) {
-    CompletableFuture<Void> taken = request.whenTaken(journal);
+    CompletableFuture<Void> taken = request.whenTaken();
     return request.actor().path().address().hasLocalScope()
         ? taken
-        : Stages.within(
-            settings.replayPatience(),
-            taken,
-            late ->
-                new IllegalStateException(
-                    "%s has not taken its events for %s s. Raise recovery-event-timeout if it is only slow"
-                        .formatted(request.actor(), settings.replayPatience().toSeconds()),
-                    late));
+        : Stages.limited(settings.replayPatience(), taken, SharedThreads.workers())
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    request.abandon();
+                  }
+                });
   }
 
   /**

@@ -26,8 +26,7 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
   /**
    * Takes the events of a replay.
    *
-   * @param whenTaken completes when the actor has taken all events so far, so that its mailbox
-   *     holds only one page
+   * @param whenTaken completes when the actor has taken all events so far, so that only one page waits
    */
   record Receiver(Consumer<PersistentRepr> consumer, Supplier<CompletionStage<Void>> whenTaken) {}
 

@@ -84,7 +84,6 @@ public record JournalParts(
             settings,
             ownDeletions,
             new EventReplay(mapper, measurements, system.dispatcher()),
-            context.self(),
             new OutageBreaker(journal.section("circuit-breaker"), system.scheduler()),
             request -> SnapshotOrigins.of(system).onReplay(request, store),
             measurements,

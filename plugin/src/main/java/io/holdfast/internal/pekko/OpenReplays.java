@@ -2,7 +2,6 @@
 package io.holdfast.internal.pekko;
 
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.AbstractExtensionId;
@@ -34,15 +33,20 @@ public final class OpenReplays implements Extension {
       new AbstractExtensionId<>() {
         @Override
         public OpenReplays createExtension(ExtendedActorSystem system) {
-          return new OpenReplays();
+          return new OpenReplays(system);
         }
       };
 
   private final Map<ActorRef, ReplayRequest> replays = new ConcurrentHashMap<>();
-  private final Map<Long, CompletableFuture<Void>> probes = new ConcurrentHashMap<>();
-  private final AtomicLong lastProbe = new AtomicLong();
+  private final Map<Long, ReplayRequest> byId = new ConcurrentHashMap<>();
+  private final AtomicLong lastId = new AtomicLong();
 
-  private OpenReplays() {}
+  /** Gets the answers to the {@linkplain #probe probes}. */
+  private final ActorRef prober;
+
+  private OpenReplays(ExtendedActorSystem system) {
+    this.prober = PluginActors.callback(system.systemGuardian(), this::onAnswer);
+  }
 
   public static OpenReplays of(ActorSystem system) {
     return ID.get(system);
@@ -50,7 +54,8 @@ public final class OpenReplays implements Extension {
 
   /** Fails the request if the actor may have mixed it up with an earlier one. */
   ReplayRequest open(ReplayMessages message) {
-    ReplayRequest request = new ReplayRequest(message, this);
+    ReplayRequest request = new ReplayRequest(lastId.incrementAndGet(), message, this);
+    byId.put(request.id, request);
     ReplayRequest earlier = replays.put(request.actor(), request);
     if (earlier != null && earlier.persistenceId().equals(request.persistenceId())) {
       earlier.abandon();
@@ -72,33 +77,26 @@ public final class OpenReplays implements Extension {
 
   void remove(ReplayRequest request) {
     replays.remove(request.actor(), request);
+    byId.remove(request.id);
   }
 
   /**
-   * Completes when the actor has taken the messages that are in its mailbox; fails if it has
-   * stopped. Every actor answers {@link Identify} automatically, in the order of its mailbox.
-   *
-   * @param journal must pass the answer to {@link #onIdentity}
+   * Tells the request when its actor has taken the messages that are in its mailbox. Every actor
+   * answers {@link Identify} automatically, in the order of its mailbox. A local one does so on its
+   * own thread, so a probe costs no switch of threads.
    */
-  CompletableFuture<Void> probe(ActorRef actor, ActorRef journal) {
-    long id = lastProbe.incrementAndGet();
-    CompletableFuture<Void> answered = new CompletableFuture<>();
-    probes.put(id, answered);
-    answered.whenComplete((done, failure) -> probes.remove(id));
-    actor.tell(new Identify(id), journal);
-    return answered;
+  void probe(ReplayRequest request) {
+    request.actor().tell(new Identify(request.id), prober);
   }
 
-  public void onIdentity(ActorIdentity answer) {
-    CompletableFuture<Void> answered =
-        answer.correlationId() instanceof Long id ? probes.get(id) : null;
-    if (answered == null) {
-      return;
-    }
-    if (answer.getActorRef().isPresent()) {
-      answered.complete(null);
-    } else {
-      answered.completeExceptionally(ReplayRequest.abandoned());
+  private void onAnswer(Object message) {
+    if (message instanceof ActorIdentity answer) {
+      ReplayRequest request = byId.get(answer.correlationId());
+      if (request != null && answer.ref().isDefined()) {
+        request.onTaken();
+      } else if (request != null) {
+        request.abandon();
+      }
     }
   }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.pekko;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -20,11 +22,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * A persistent actor's request to recover, and the only way for answers to that actor. Nothing is
  * sent after the replay has ended or has been abandoned; {@link OpenReplays} says why. Thread-safe.
+ *
+ * <p>The actor's mailbox gets the next answer only when the actor has taken the previous one. If an
+ * event handler throws, no further event is then in that mailbox. Pekko would put such events into
+ * the stash of the next incarnation, where each blocks the commands behind it, and the passivation.
  */
 public final class ReplayRequest {
   /** A name, because Pekko 1 does not have the class. */
   private static final String OFFER_OF_BATCHES =
       "org.apache.pekko.persistence.JournalProtocol$ReplayMessagesWithBatching";
+
+  /** Boxed, because each probe carries it. */
+  final Long id;
 
   private final ReplayMessages request;
   private final OpenReplays replays;
@@ -34,9 +43,14 @@ public final class ReplayRequest {
   private boolean isOpen = true;
 
   @GuardedBy("this")
-  private CompletableFuture<Void> lastProbe = completedFuture(null);
+  private final Queue<Object> unsent = new ArrayDeque<>();
 
-  ReplayRequest(ReplayMessages request, OpenReplays replays) {
+  /** Completes when all answers are taken; null while none is in the actor's mailbox. */
+  @GuardedBy("this")
+  private @Nullable CompletableFuture<Void> taken;
+
+  ReplayRequest(long id, ReplayMessages request, OpenReplays replays) {
+    this.id = id;
     this.request = request;
     this.replays = replays;
   }
@@ -61,7 +75,7 @@ public final class ReplayRequest {
     return message instanceof ReplayRequest opened ? opened : null;
   }
 
-  static IllegalStateException abandoned() {
+  private static IllegalStateException abandoned() {
     return new IllegalStateException("the actor stopped before its recovery was complete");
   }
 
@@ -107,11 +121,44 @@ public final class ReplayRequest {
   }
 
   private synchronized void deliver(Object answer) {
-    if (isOpen) {
-      if (isLast(answer)) {
-        close();
-      }
+    if (!isOpen) {
+      return;
+    }
+    if (taken == null) {
+      taken = new CompletableFuture<>();
+      tell(answer);
+    } else {
+      unsent.add(answer);
+    }
+  }
+
+  @GuardedBy("this")
+  private void tell(Object answer) {
+    if (isLast(answer)) {
+      close();
       actor().tell(answer, ActorRef.noSender());
+    } else {
+      actor().tell(answer, ActorRef.noSender());
+      replays.probe(this);
+    }
+  }
+
+  void onTaken() {
+    CompletableFuture<Void> done;
+    synchronized (this) {
+      done = taken;
+      Object next = unsent.poll();
+      if (next == null) {
+        taken = null;
+      } else {
+        tell(next);
+        if (!isLast(next)) {
+          return;
+        }
+      }
+    }
+    if (done != null) {
+      done.complete(null);
     }
   }
 
@@ -119,22 +166,29 @@ public final class ReplayRequest {
    * Completes when the actor has taken the events that it was sent. Fails if it has stopped, or has
    * abandoned the replay.
    */
-  public synchronized CompletableFuture<Void> whenTaken(ActorRef journal) {
-    lastProbe = isOpen ? replays.probe(actor(), journal) : failedFuture(abandoned());
-    return lastProbe;
+  public synchronized CompletableFuture<Void> whenTaken() {
+    if (!isOpen) {
+      return failedFuture(abandoned());
+    }
+    return taken == null ? completedFuture(null) : taken;
   }
 
-  void abandon() {
-    CompletableFuture<Void> probe;
+  /** The actor gets no further answer. */
+  public void abandon() {
+    CompletableFuture<Void> pending;
     synchronized (this) {
       close();
-      probe = lastProbe;
+      pending = taken;
     }
-    probe.completeExceptionally(abandoned());
+    if (pending != null) {
+      pending.completeExceptionally(abandoned());
+    }
   }
 
-  private synchronized void close() {
+  @GuardedBy("this")
+  private void close() {
     isOpen = false;
+    unsent.clear();
     replays.remove(this);
   }
 }

@@ -63,6 +63,32 @@ class RestartedRecoveryTest {
     }
   }
 
+  /** Pekko stashes the events that follow a failure, and takes no command that is behind them. */
+  @Test
+  void aCommandThatArrivesDuringTheBackoffIsHandled() {
+    try (JournalSystem node = JournalSystem.start(CASSANDRA, KEYSPACES.empty(), SNAPSHOTS)) {
+      Counter counter = counter(true, 200, Snapshots.NEVER);
+      ActorRef writer = counter.start(node.system());
+      add(writer, 200);
+      node.system().stop(writer);
+
+      CompletableFuture<Void> failed = new CompletableFuture<>();
+      counter
+          .witness()
+          .at(
+              Point.EVENT_REPLAYED,
+              101,
+              actor -> {
+                failed.complete(null);
+                Witness.fail(actor);
+              });
+      ActorRef actor = counter.start(node.system());
+      Stages.get(failed);
+      add(actor, 1);
+      assertThat(counter.witness().acknowledged()).isEqualTo(201);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"200, NEVER, off", "1, NO_STORE, off", "1, NEVER, repair-by-discard-old"})
   @Tag("slow")
