@@ -106,14 +106,14 @@ class NumbersTest {
     BigInteger integer = digits.multiply(BigInteger.valueOf(sign));
     BigDecimal decimal = new BigDecimal(integer, random.nextBoolean() ? 0 : random.nextInt(-8, 30));
     Number number =
-    switch (random.nextInt(7)) {
-      case 0 -> Math.copySign(decimal.doubleValue(), sign);
-      case 1 -> Math.copySign(decimal.floatValue(), sign);
-      case 2 -> Double.longBitsToDouble(random.nextLong());
-      case 3 -> Float.intBitsToFloat(random.nextInt());
-      case 4 -> decimal;
-      default -> narrowest(integer);
-    };
+        switch (random.nextInt(7)) {
+          case 0 -> Math.copySign(decimal.doubleValue(), sign);
+          case 1 -> Math.copySign(decimal.floatValue(), sign);
+          case 2 -> Double.longBitsToDouble(random.nextLong());
+          case 3 -> Float.intBitsToFloat(random.nextInt());
+          case 4 -> decimal;
+          default -> narrowest(integer);
+        };
     return Double.isFinite(number.doubleValue()) ? number : next(random);
   }
 
