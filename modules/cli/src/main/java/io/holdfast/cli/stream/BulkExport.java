@@ -6,6 +6,7 @@ import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.copy.EventReads;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.EventRow.ActorEvent;
@@ -14,14 +15,17 @@ import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.feed.offset.StreamPlace;
 import io.holdfast.internal.feed.start.StreamGroups;
+import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.SettledStream;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -34,6 +38,7 @@ import org.apache.pekko.stream.javadsl.Source;
  */
 final class BulkExport {
   private static final int MAX_GROUP_SIZE = 100;
+  private static final int GROUPS_IN_FLIGHT = 2;
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
   /**
@@ -58,6 +63,9 @@ final class BulkExport {
       }
     }
   }
+
+  /** The {@code ends} are those of the streams that the scan has not read whole, by their ids. */
+  private record Group(List<StreamGroups.Stream> streams, Map<String, SettledStream> ends) {}
 
   /** Counts the events of one kind, and their streams. */
   private static final class Tally {
@@ -118,18 +126,22 @@ final class BulkExport {
   }
 
   private void addAll(Source<List<StreamGroups.Stream>, NotUsed> groups, Consumer<String> found) {
-    // A scan may find nothing for a long time. Empty groups let it show progress, and stop.
-    SinkQueueWithCancel<List<StreamGroups.Stream>> queue =
-        groups.keepAlive(PROGRESS_INTERVAL, List::of).runWith(Sink.queue(), node.system());
+    SinkQueueWithCancel<Group> queue =
+        groups
+            .keepAlive(PROGRESS_INTERVAL, List::of) // A scan that finds nothing must stop, too.
+            .mapAsync(GROUPS_IN_FLIGHT, this::withEnds)
+            .runWith(Sink.queue(), node.system());
     try {
-      for (Optional<List<StreamGroups.Stream>> group = Answers.get(queue.pull());
+      for (Optional<Group> group = Answers.get(queue.pull());
           group.isPresent();
           group = Answers.get(queue.pull())) {
-        for (StreamGroups.Stream stream : group.get()) {
+        long rows = 0;
+        for (StreamGroups.Stream stream : group.get().streams()) {
           found.accept(stream.persistenceId());
-          add(stream);
+          add(stream, group.get().ends().getOrDefault(stream.persistenceId(), stream.settled()));
+          rows += stream.events().size();
         }
-        node.reads().count(group.get().stream().mapToLong(one -> one.events().size()).sum());
+        node.reads().count(rows);
         showProgress();
       }
     } finally {
@@ -137,10 +149,20 @@ final class BulkExport {
     }
   }
 
-  private void add(StreamGroups.Stream scanned) {
+  /** Finding an end takes several requests in a row, so it is done ahead, for many streams. */
+  private CompletionStage<Group> withEnds(List<StreamGroups.Stream> streams) {
+    List<String> unfinished =
+        streams.stream()
+            .filter(stream -> !stream.settled().complete())
+            .map(StreamGroups.Stream::persistenceId)
+            .toList();
+    return Stages.resultsByItem(unfinished, new SettledReads(node.storage())::read)
+        .thenApply(ends -> new Group(streams, ends));
+  }
+
+  private void add(StreamGroups.Stream scanned, SettledStream end) {
     String id = scanned.persistenceId();
-    boolean isWhole = scanned.settled().complete();
-    SettledStream settled = isWhole ? scanned.settled() : node.settled(id);
+    SettledStream settled = end.complete() ? end : node.settled(id);
     if (!settled.complete()) {
       throw new StorageException(
           "Stream '%s' is being taken over. Try again, or let the application use it once."
@@ -160,7 +182,7 @@ final class BulkExport {
           }
         };
     long eventsBefore = events();
-    if (isWhole) {
+    if (scanned.settled().complete()) {
       addKept.accept(scanned.events());
     } else {
       new EventReads(node.storage(), node.reads())
