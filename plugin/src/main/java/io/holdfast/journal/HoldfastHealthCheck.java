@@ -113,7 +113,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
       List<CassandraStorage> all = CassandraStorage.inUse(system);
       List<String> stops = all.stream().flatMap(storage -> stopOf(storage).stream()).toList();
       return all.stream()
-          .flatMap(storage -> storage.fitness().refusal().stream())
+          .flatMap(storage -> storage.fitness().refusalOfOnlyThisNode().stream())
           .findFirst()
           .or(() -> stops.size() == all.size() ? stops.stream().findFirst() : Optional.empty());
     } catch (RuntimeException wrongSetting) {

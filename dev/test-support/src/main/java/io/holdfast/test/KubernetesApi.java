@@ -53,7 +53,9 @@ public final class KubernetesApi implements AutoCloseable {
   private final String token = UUID.randomUUID().toString();
   private final Path folder;
   private final HttpsServer server;
-  private volatile boolean isForbidden;
+
+  /** The status with which each request is refused; 0 for none. */
+  private volatile int refusal;
 
   /** Starts it, and writes the files of a service account into a folder. */
   public KubernetesApi(Path folder) throws Exception {
@@ -125,14 +127,19 @@ public final class KubernetesApi implements AutoCloseable {
 
   /** Takes the service account's role away, or gives it back. */
   public void forbid(boolean isForbidden) {
-    this.isForbidden = isForbidden;
+    refuseWith(isForbidden ? 403 : 0);
+  }
+
+  public void refuseWith(int status) {
+    refusal = status;
   }
 
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
-      if (isForbidden
+      int status = refusal;
+      if (status != 0
           || !("Bearer " + token).equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
-        exchange.sendResponseHeaders(403, -1);
+        exchange.sendResponseHeaders(status == 0 ? 401 : status, -1);
         return;
       }
       Optional<String> found = find(exchange.getRequestURI());

@@ -100,10 +100,21 @@ final class ApiServer {
       return JsonRequests.send(request);
     } catch (IOException e) {
       throw new IOException(
-          "GET %s has failed (%s). The pod needs a role that may get and list pods, a network policy that lets it reach the API server, and its name in POD_NAME"
-              .formatted(address, e.getMessage()),
-          e);
+          "GET %s has failed (%s). %s".formatted(address, e.getMessage(), remedyFor(e)), e);
     }
+  }
+
+  private static String remedyFor(IOException failure) {
+    if (!(failure instanceof JsonRequests.Refused refused)) {
+      return "The pod needs a network policy that lets it reach the API server";
+    }
+    return switch (refused.status) {
+      case 401 ->
+          "The API server does not accept the service account's token. Check that the account still exists, and restart the pod";
+      case 403 -> "The pod needs a role that may get and list pods";
+      case 404 -> "The pod needs its name in POD_NAME";
+      default -> "The API server is busy or failing. The node keeps trying";
+    };
   }
 
   private static String read(PodSettings settings, String file) throws IOException {

@@ -13,6 +13,18 @@ final class JsonRequests {
   private static final int TIMEOUT_MILLIS = 5_000;
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /** The server has answered with another status than 200. */
+  static final class Refused extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    final int status;
+
+    Refused(int status) {
+      super("status " + status);
+      this.status = status;
+    }
+  }
+
   private JsonRequests() {}
 
   /** A request that is not sent yet. */
@@ -29,7 +41,7 @@ final class JsonRequests {
   static JsonNode send(HttpURLConnection request) throws IOException {
     try {
       if (request.getResponseCode() != HttpURLConnection.HTTP_OK) {
-        throw new IOException("status " + request.getResponseCode());
+        throw new Refused(request.getResponseCode());
       }
       return JSON.readTree(request.getInputStream());
     } finally {

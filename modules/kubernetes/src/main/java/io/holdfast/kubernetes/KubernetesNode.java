@@ -49,7 +49,8 @@ public final class KubernetesNode implements Extension {
     PodSettings settings = PodSettings.of(config);
     Joining joining = new Joining(Cluster.get(system), new ApiServer(settings), settings);
     ManagementServer server =
-        new ManagementServer(settings, joining, new Readiness(system, joining, conditions));
+        new ManagementServer(
+            settings, joining, new Readiness(system, joining, conditions), new Liveness(system));
     system.registerOnTermination(
         () -> {
           joining.stop();

@@ -20,11 +20,13 @@ final class ManagementServer {
 
   private final Joining joining;
   private final Readiness readiness;
+  private final Liveness liveness;
   private final HttpServer server;
   private final ExecutorService threads =
       Executors.newCachedThreadPool(task -> new Thread(task, "holdfast-management"));
 
-  ManagementServer(PodSettings settings, Joining joining, Readiness readiness) {
+  ManagementServer(PodSettings settings, Joining joining, Readiness readiness, Liveness liveness) {
+    this.liveness = liveness;
     this.joining = joining;
     this.readiness = readiness;
     try {
@@ -51,15 +53,16 @@ final class ManagementServer {
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       switch (exchange.getRequestURI().getPath()) {
-        case "/alive" -> respond(exchange, 200, TEXT, "OK");
-        case "/ready" -> {
-          Optional<String> problem = readiness.problem();
-          respond(exchange, problem.isEmpty() ? 200 : 503, TEXT, problem.orElse("OK"));
-        }
+        case "/alive" -> respond(exchange, liveness.problem());
+        case "/ready" -> respond(exchange, readiness.problem());
         case Report.PATH -> respond(exchange, 200, "application/json", joining.report());
         default -> respond(exchange, 404, TEXT, "The probes are /ready and /alive");
       }
     }
+  }
+
+  private static void respond(HttpExchange exchange, Optional<String> problem) throws IOException {
+    respond(exchange, problem.isEmpty() ? 200 : 503, TEXT, problem.orElse("OK"));
   }
 
   private static void respond(HttpExchange exchange, int status, String type, String text)

@@ -22,8 +22,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.junit.jupiter.api.AfterAll;
@@ -100,6 +104,59 @@ class KubernetesNodeTest {
     assertThat(probe("a", "/alive").statusCode()).isEqualTo(200);
     stop(system);
     assertThatThrownBy(() -> probe("a", "/alive")).isInstanceOf(IOException.class);
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("tooling")
+  void aDownedNodeWhoseShutdownHangsIsNotAlive() throws Exception {
+    list("a", "shop", State.RUNNING);
+    String shortPhases =
+        ConfigFactory.load().getObject("pekko.coordinated-shutdown.phases").keySet().stream()
+            .map("pekko.coordinated-shutdown.phases.%s.timeout = 300 ms\n"::formatted)
+            .collect(Collectors.joining());
+    ActorSystem system = start("a", shortPhases);
+    awaitProblem("a", "the shop is not ready");
+    CompletableFuture<Void> mayStop = new CompletableFuture<>();
+    system.actorOf(Props.create(SlowToStop.class, () -> new SlowToStop(mayStop)));
+    try {
+      Cluster.get(system).down(Cluster.get(system).selfAddress());
+      await().until(() -> probe("a", "/alive").statusCode() == 503);
+      assertThat(probe("a", "/alive").body()).contains("shutdown");
+    } finally {
+      mayStop.complete(null);
+    }
+  }
+
+  private static final class SlowToStop extends AbstractActor {
+    private final CompletableFuture<Void> mayStop;
+
+    SlowToStop(CompletableFuture<Void> mayStop) {
+      this.mayStop = mayStop;
+    }
+
+    @Override
+    public Receive createReceive() {
+      return emptyBehavior();
+    }
+
+    @Override
+    public void postStop() {
+      mayStop.join();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"401, token", "403, role", "429, busy"})
+  void eachRefusalOfTheApiServerHasItsOwnAdvice(int status, String advice) {
+    api.refuseWith(status);
+    assertThatThrownBy(() -> new ApiServer(PodSettings.of(config("a", ""))).pods("app=shop"))
+        .hasMessageContaining("status " + status)
+        .satisfies(
+            failure ->
+                assertThat(
+                        Stream.of("token", "role", "busy").filter(failure.getMessage()::contains))
+                    .containsExactly(advice));
   }
 
   @Test

@@ -67,6 +67,7 @@ final class Folding<S, E> {
   /** The state's number of events when it was last cached. Only further ones cause a snapshot. */
   private long eventsWhenCached;
 
+  private long era;
   private boolean hasSoughtSnapshot;
   private boolean isInitial = true; // The state has not seen any event.
 
@@ -176,9 +177,14 @@ final class Folding<S, E> {
             });
   }
 
+  /** Must complete before {@link #recall}. */
+  CompletionStage<Void> learnEra() {
+    return destination.era().thenAccept(recent -> era = recent);
+  }
+
   /** Takes the cached state. Returns whether it can be used without a read. It may lack events. */
   boolean recall() {
-    Optional<FoldedState<S>> cached = service.states.get(streamId);
+    Optional<FoldedState<S>> cached = service.states.get(streamId, era);
     cached.ifPresent(this::adoptIfNewer);
     cachesOnRelease = cached.isPresent() && !folded.model().all(HeldState::isShareable);
     return cached.isPresent() && confirmSubjects();
@@ -343,7 +349,7 @@ final class Folding<S, E> {
     eventsWhenCached = folded.events();
     // A state that cannot be copied must not change while its snapshot is being written.
     if (!isBeingSaved || folded.model().all(HeldState::isCopyable)) {
-      service.states.add(streamId, folded);
+      service.states.add(streamId, folded, era);
     }
   }
 

@@ -125,14 +125,18 @@ final class Handling {
   /** Call this once. */
   void start() {
     if (group.first().isTransaction()) {
-      ask(this::lock, locked -> beginWithCache(), this::fail);
+      ask(this::lock, locked -> begin(), this::fail);
     } else {
-      run(this::beginWithCache);
+      begin();
     }
   }
 
   private CompletionStage<Void> lock() {
     return StreamLock.acquireAll(locks.values(), group.first().view().timeout());
+  }
+
+  private void begin() {
+    ask(() -> Stages.all(streams, Folding::learnEra), learned -> beginWithCache(), this::fail);
   }
 
   private void beginWithCache() {

@@ -9,11 +9,19 @@ import java.util.Optional;
 
 /**
  * The states of the streams that were used last. They may lack events, because other nodes write to
- * the same streams, and may have data that is erased by now. Thread-safe.
+ * the same streams, and may have data that is erased by now. A state from an earlier {@linkplain
+ * io.holdfast.internal.entity.Streams#era era} may have events that were given up, and is dropped.
+ * Thread-safe.
  */
 final class StateCache<S> {
+  private record Cached<S>(FoldedState<S> state, long era) {
+    boolean isNewerThan(Cached<S> other) {
+      return era == other.era ? state.isNewerThan(other.state) : era > other.era;
+    }
+  }
+
   @GuardedBy("this")
-  private final Map<String, FoldedState<S>> states;
+  private final Map<String, Cached<S>> states;
 
   /** By stream, a version up to which its events are known to be in the feed. */
   @GuardedBy("this")
@@ -32,18 +40,23 @@ final class StateCache<S> {
   }
 
   /** A state that its command may change in place leaves the cache until it is added again. */
-  synchronized Optional<FoldedState<S>> get(String streamId) {
-    FoldedState<S> state = states.get(streamId);
-
-    if (state != null && !state.model().all(HeldState::isShareable)) {
+  synchronized Optional<FoldedState<S>> get(String streamId, long era) {
+    Cached<S> cached = states.get(streamId);
+    if (cached == null || cached.era < era) {
+      return Optional.empty();
+    }
+    if (!cached.state.model().all(HeldState::isShareable)) {
       states.remove(streamId);
     }
-    return Optional.ofNullable(state);
+    return Optional.of(cached.state);
   }
 
   /** Remembers a state, unless a newer one of the stream is known. */
-  synchronized void add(String streamId, FoldedState<S> state) {
-    states.merge(streamId, state, (known, added) -> known.isNewerThan(added) ? known : added);
+  synchronized void add(String streamId, FoldedState<S> state, long era) {
+    states.merge(
+        streamId,
+        new Cached<>(state, era),
+        (known, added) -> known.isNewerThan(added) ? known : added);
   }
 
   synchronized void remove(String streamId) {

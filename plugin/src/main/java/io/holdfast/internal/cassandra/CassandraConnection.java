@@ -196,6 +196,17 @@ final class CassandraConnection {
         : tables().thenCompose(ready -> admit(stream, access));
   }
 
+  CompletionStage<StoreWatch> watch() {
+    return tables().thenApply(ready -> requireNonNull(running).watch());
+  }
+
+  CompletionStage<Long> recentEra() {
+    StoreStart store = running;
+    return store == null || closed
+        ? CompletableFuture.completedFuture(0L)
+        : store.watch().recentEra();
+  }
+
   void committed(UUID transaction) {
     requireNonNull(running).committed(transaction);
   }

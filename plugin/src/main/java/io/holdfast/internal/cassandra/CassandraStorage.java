@@ -29,6 +29,7 @@ import io.holdfast.internal.fitness.Agreement;
 import io.holdfast.internal.fitness.Contact;
 import io.holdfast.internal.fitness.Fitness;
 import io.holdfast.internal.fitness.Fitness.Access;
+import io.holdfast.internal.fitness.KnownWrites.Written;
 import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.settings.Section;
@@ -150,6 +151,19 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   public Fitness fitness() {
     return connection.parts().fitness();
+  }
+
+  /** Completes when the node has looked for a new truncation. */
+  public CompletionStage<EmptiedStreams> emptiedStreams() {
+    return connection
+        .watch()
+        .thenApply(StoreWatch::emptiedStreams)
+        .thenCompose(emptied -> emptied.refresh().thenApply(read -> emptied));
+  }
+
+  /** See {@link StoreWatch#recentEra}. It is 0 until the store has started. */
+  public CompletionStage<Long> recentEra() {
+    return connection.recentEra();
   }
 
   public Agreement agreement() {
@@ -362,8 +376,12 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
-  public void reportStored(String persistenceId, long epoch, long sequenceNr) {
-    connection.parts().knownWrites().add(persistenceId, epoch, sequenceNr);
+  public void reportStored(
+      String persistenceId, long epoch, long sequenceNr, @Nullable UUID transaction) {
+    connection
+        .parts()
+        .knownWrites()
+        .add(new Written(persistenceId, epoch, sequenceNr, transaction));
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.holdfast.internal.fitness.KnownWrites.Latest;
 import io.holdfast.internal.fitness.KnownWrites.Logged;
 import io.holdfast.internal.fitness.KnownWrites.Written;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Each sample has the latest writes of one node, and its last log row, which nobody deletes by
  * hand. If a write is missing and that row is present, only the write's stream is damaged. If both
- * are missing, the store has gone back in time, and streams outside the sample may lack writes.
+ * are missing, the store has gone back in time, and streams outside the sample may lack writes. So
+ * they may if many writes of the sample are missing, as after the loss of an SSTable.
  *
  * <p>A snapshot that has one of a node's writes has all earlier ones, too. So once one write of a
  * sample is found, only the rest of that sample can be missing. If one of those cannot be read, it
@@ -40,6 +42,11 @@ final class LossCheck {
   private static final Duration GRACE = Duration.ofMillis(500);
 
   private static final int PARALLEL_READS = 16;
+
+  /**
+   * The most losses in a sample of up to 32 that may have causes of their own, such as deletions.
+   */
+  private static final int MAX_SINGLE_LOSSES = 5;
 
   private final Tables tables;
   private final Verdicts verdicts;
@@ -130,6 +137,12 @@ final class LossCheck {
             found ->
                 Stages.limited(GRACE, all.copy(), SharedThreads.workers())
                     .exceptionally(late -> null))
+        // After one loss, the number of all losses decides.
+        .thenCompose(
+            waited ->
+                lacks.values().stream().anyMatch(Optional::isPresent)
+                    ? all.exceptionally(unreadable -> null)
+                    : completedFuture(null))
         .thenCompose(waited -> judge(sample, Map.copyOf(lacks), emptyings));
   }
 
@@ -142,32 +155,48 @@ final class LossCheck {
     return (missing.isEmpty() ? completedFuture(false) : hasGoneBack(sample, missing))
         .thenAccept(
             hasGoneBack -> {
-              Kind kind = hasGoneBack ? Kind.GONE_BACK : Kind.LOST;
-              for (Written one : sample.streams()) {
-                Optional<String> lack = lacks.get(one);
-                if (lack == null) {
-                  postpone(one, sample);
-                  continue;
+              List<Kind> kinds =
+                  hasGoneBack
+                      ? List.of(Kind.GONE_BACK)
+                      : isWidespread(missing)
+                          ? List.of(Kind.WIDESPREAD, Kind.LOST)
+                          : List.of(Kind.LOST);
+              List<Entry> losses = new ArrayList<>();
+              for (Written one : missing) {
+                String text = lacks.getOrDefault(one, Optional.empty()).orElseThrow();
+                for (Kind kind : kinds) {
+                  losses.add(
+                      new Entry(kind, one.epoch(), one.sequenceNr(), text, one.persistenceId()));
                 }
-                lack.ifPresent(
-                    text ->
-                        verdicts.addLoss(
-                            new Entry(
-                                kind, one.epoch(), one.sequenceNr(), text, one.persistenceId()),
-                            emptyings));
-                unchecked.remove(one);
+              }
+              verdicts.addLosses(losses, emptyings);
+              for (Written one : sample.streams()) {
+                if (lacks.containsKey(one)) {
+                  unchecked.remove(one);
+                } else {
+                  postpone(one, sample);
+                }
               }
             });
   }
 
-  /** Without a log row, two missing writes tell. If a whole sample is gone, more may be. */
+  /** The parts of a transaction count as one loss. */
+  private static boolean isWidespread(List<Written> missing) {
+    return missing.stream()
+            .map(one -> one.transaction() == null ? one : one.transaction())
+            .distinct()
+            .count()
+        > MAX_SINGLE_LOSSES;
+  }
+
+  /** Without a log row, two missing writes tell. */
   private CompletionStage<Boolean> hasGoneBack(Latest sample, List<Written> missing) {
-    int size = sample.streams().size();
-    boolean lacksLatest = size > 1 && missing.containsAll(sample.streams().subList(size - 2, size));
     Logged row = sample.logged();
-    boolean mayLackMore = !sample.whole() && missing.size() > 1;
-    if (row == null || (mayLackMore && missing.size() == size)) {
-      return completedFuture(lacksLatest || mayLackMore);
+    if (row == null) {
+      int size = sample.streams().size();
+      boolean lacksLatest =
+          size > 1 && missing.containsAll(sample.streams().subList(size - 2, size));
+      return completedFuture(lacksLatest || (!sample.whole() && missing.size() > 1));
     }
     return tables
         .commitLog()
@@ -196,9 +225,19 @@ final class LossCheck {
         .batches()
         .epochOf(id, written.sequenceNr())
         .thenCompose(epoch -> tables.streams().read(id).thenApply(row -> lack(written, epoch, row)))
+        .thenCompose(lack -> lack.isEmpty() ? completedFuture(lack) : unlessGivenUp(written, lack))
         .exceptionallyCompose(
             failure ->
                 isOfOneStream(failure) ? completedFuture(Optional.empty()) : failedFuture(failure));
+  }
+
+  /** {@code accept-loss} puts a filler in the place of a lost event. */
+  private CompletionStage<Optional<String>> unlessGivenUp(Written written, Optional<String> lack) {
+    return tables
+        .events()
+        .batches()
+        .isLaterFiller(written.persistenceId(), written.sequenceNr(), written.epoch())
+        .thenApply(isGivenUp -> isGivenUp ? Optional.empty() : lack);
   }
 
   /** An event of a later epoch has only reused the version. A takeover has recorded the head. */

@@ -40,7 +40,7 @@ import org.apache.pekko.actor.Cancellable;
  *
  * <ul>
  *   <li>After it has lost all connections, a node looks for the latest writes before any request.
- *   <li>While it writes, it looks for truncations at each tick.
+ *   <li>While it writes, it looks for truncations at each tick. It also does before it stops.
  *   <li>While it uses streams or refuses something, it <em>reviews</em> the record every few
  *       seconds. The first operation after a longer pause waits for a review.
  *   <li>It checks the keyspace after each change of its schema.
@@ -57,6 +57,8 @@ final class StoreWatch {
   /** An operation waits no longer for a review, unless it would be refused. */
   private static final Duration REVIEW_WAIT = Duration.ofMillis(500);
 
+  private static final Duration LAST_REVIEW_WAIT = Duration.ofSeconds(2);
+
   private final StoreParts parts;
   private final Fitness fitness;
   private final KnownWrites known;
@@ -66,6 +68,7 @@ final class StoreWatch {
   private final Truncations truncations;
   private final Verdicts verdicts;
   private final LossCheck losses;
+  private final EmptiedStreams emptiedStreams;
   private final RollingRestarts restarts;
   private final SharedRead<Void> lossPolls;
   private final SharedRead<Void> keyspaceChecks = new SharedRead<>(this::checkKeyspace);
@@ -111,10 +114,11 @@ final class StoreWatch {
                 StoreLockTable.readAtStart(requests, settings.keyspace())
                     .thenApply(now -> Objects.equals(now.generation(), found.lock().generation())),
             () -> {
-              forgetWrites();
+              forgetStreams();
               return isPassive ? completedFuture(null) : setup.knownCommit().forget();
             });
     this.losses = new LossCheck(tables, verdicts);
+    this.emptiedStreams = new EmptiedStreams(truncations, verdicts::readTruncations, tables);
     this.lossPolls = new SharedRead<>(losses::poll);
     this.restarts = new RollingRestarts(session, this::knownWrites, losses::lookFor);
     this.reconnection =
@@ -133,7 +137,8 @@ final class StoreWatch {
     return known.all(truncations.emptiedBefore());
   }
 
-  private void forgetWrites() {
+  private void forgetStreams() {
+    emptiedStreams.refresh(); // For the readers that run already.
     known.forget();
     losses.forget();
     restarts.forget();
@@ -165,11 +170,30 @@ final class StoreWatch {
             });
   }
 
-  /** Looks for a truncation since the last write, so that the next start knows of it. */
+  /** Looks for a truncation, because the next start could not tell that it is a new one. */
   CompletionStage<Void> finish() {
-    return hasWritten() || verdicts.hasUnrecorded()
-        ? limited(afterReconnection(verdicts::review))
-        : completedFuture(null);
+    if (isPassive || fitness.isShutOut()) {
+      return completedFuture(null);
+    }
+    return limited(
+        LAST_REVIEW_WAIT,
+        afterReconnection(
+            verdicts.hasUnrecorded() ? verdicts::review : verdicts::reviewIfTruncated));
+  }
+
+  EmptiedStreams emptiedStreams() {
+    return emptiedStreams;
+  }
+
+  /**
+   * The {@linkplain Verdicts#era era}, for a node that is about to rely on states in its memory. It
+   * is at most a few seconds old, unless Cassandra does not answer in time. Never fails.
+   */
+  CompletionStage<Long> recentEra() {
+    CompletionStage<Void> reviewed = beforeUse(/* isOfStream= */ false);
+    return isDone(reviewed)
+        ? verdicts.era()
+        : limited(REVIEW_WAIT, reviewed).thenCompose(done -> verdicts.era());
   }
 
   /** Completes when the known writes of all members are found, or have their verdicts. */
@@ -228,7 +252,8 @@ final class StoreWatch {
     long now = System.nanoTime();
     if (now - reviewedNanos > STALE_NANOS || (isOfStream && verdicts.wasJustEmptied())) {
       CompletionStage<Void> review = afterReconnection(verdicts::review);
-      awaitedReview = limited(isOfStream ? review.thenRun(verdicts::usedAgain) : review);
+      awaitedReview =
+          limited(REVIEW_WAIT, isOfStream ? review.thenRun(verdicts::usedAgain) : review);
       reviewedNanos = now;
     }
     CompletionStage<Void> reconnected = reconnection.admission();
@@ -309,8 +334,8 @@ final class StoreWatch {
     return reconnection.admission().thenCompose(same -> check.get()).exceptionally(failure -> null);
   }
 
-  private static CompletableFuture<Void> limited(CompletionStage<Void> check) {
-    return Stages.limited(REVIEW_WAIT, Stages.unwrapped(check), SharedThreads.workers())
+  private static CompletableFuture<Void> limited(Duration limit, CompletionStage<Void> check) {
+    return Stages.limited(limit, Stages.unwrapped(check), SharedThreads.workers())
         .exceptionally(late -> null);
   }
 

@@ -47,7 +47,7 @@ final class Verdicts {
   private final Supplier<CompletionStage<Boolean>> mayRecord;
   private final Supplier<CompletionStage<?>> forget;
   private final SharedRead<Void> reviews = new SharedRead<>(this::reviewNow);
-  private final SharedRead<Boolean> truncationReads = new SharedRead<>(this::readTruncations);
+  private final SharedRead<Boolean> truncationReads = new SharedRead<>(this::readNewTruncations);
 
   @GuardedBy("this")
   private final Set<Entry> own = new HashSet<>();
@@ -115,10 +115,10 @@ final class Verdicts {
     return truncationReads.get().thenCompose(found -> found ? review() : completedFuture(null));
   }
 
-  /** Ignores a loss that was found before the store was last emptied. */
-  synchronized void addLoss(Entry loss, long emptyingsBefore) {
+  /** Ignores losses that were found before the store was last emptied. */
+  synchronized void addLosses(List<Entry> losses, long emptyingsBefore) {
     if (emptyings == emptyingsBefore) {
-      add(List.of(loss));
+      add(losses);
     }
   }
 
@@ -137,7 +137,7 @@ final class Verdicts {
     return evidence().filter(Entry::isLoss).toList();
   }
 
-  /** Ends losses whose rows are back. Those of a store that has gone back end only together. */
+  /** Ends losses whose rows are back. Those that stop all streams end only together. */
   CompletionStage<Void> end(Set<Entry> back) {
     boolean isStoreBack =
         losses().stream().allMatch(one -> one.kind() == Kind.LOST || back.contains(one));
@@ -157,7 +157,12 @@ final class Verdicts {
                         && one.epoch() > written.epoch());
   }
 
-  private CompletionStage<Boolean> readTruncations() {
+  /** Only reads them. The next review judges the new ones. */
+  CompletionStage<Boolean> readTruncations() {
+    return truncationReads.get();
+  }
+
+  private CompletionStage<Boolean> readNewTruncations() {
     return truncations.readNew().thenApply(this::addTruncations);
   }
 
@@ -270,7 +275,13 @@ final class Verdicts {
 
   private synchronized void publish() {
     String lost = "has lost writes that Cassandra had acknowledged: %s";
-    publish(Check.LOST_WRITE, Set.of(Kind.LOST), lost);
+    boolean isWidespread = evidence().anyMatch(one -> one.kind() == Kind.WIDESPREAD);
+    publish(
+        Check.WIDESPREAD_LOSS,
+        Set.of(Kind.WIDESPREAD),
+        lost + ". Other streams have probably lost writes, too");
+    // Its text would promise that the other streams are served.
+    publish(Check.LOST_WRITE, isWidespread ? Set.of() : Set.of(Kind.LOST), lost);
     publish(
         Check.GONE_BACK,
         Set.of(Kind.GONE_BACK),

@@ -2,6 +2,7 @@
 package io.holdfast.internal.entity;
 
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.fitness.GivenUpShards;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,7 +61,10 @@ final class ApplicationShards {
         .whenCompleteAsync(
             (answer, failure) -> {
               if (answer instanceof ShardRegion.CurrentRegions hosts && hasOtherNode(hosts)) {
-                LOG.warn("This node is refused, so it gives up its shards of '{}'", type);
+                String reason =
+                    "This node is refused, so it gives up its shards of '%s'".formatted(type);
+                LOG.warn(reason);
+                GivenUpShards.of(system).add(reason);
                 region.tell(ShardRegion.gracefulShutdownInstance(), ActorRef.noSender());
               } else {
                 settled.remove(type);

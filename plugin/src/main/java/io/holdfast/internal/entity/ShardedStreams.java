@@ -417,6 +417,11 @@ public final class ShardedStreams implements Streams {
                     : CompletableFuture.failedFuture(new TimeoutException(access.reason())));
   }
 
+  @Override
+  public CompletionStage<Long> era() {
+    return storage.recentEra();
+  }
+
   private CompletionStage<Void> admitAnyStream() {
     return storage.admitStream(Fitness.ANY_STREAM, /* isWrite= */ true).thenApply(era -> null);
   }

@@ -94,6 +94,14 @@ public interface Streams {
     return CallQueue.unlimited();
   }
 
+  /**
+   * A number that grows when this node learns that events may have been given up. A state that was
+   * folded under a lower number may include them. Never fails, and is usually complete.
+   */
+  default CompletionStage<Long> era() {
+    return CompletableFuture.completedFuture(0L);
+  }
+
   /** The events, which are read on this node. */
   StoredStreams stored();
 

@@ -179,6 +179,18 @@ public final class Destination {
                     .streamEvents(one.streamId().orElse(streamId), options));
   }
 
+  /** The sum of the stores' {@linkplain Streams#era eras}; 0 if no store is found. */
+  public CompletionStage<Long> era() {
+    if (store instanceof StreamEventStore own) {
+      return own.backend().era();
+    }
+    CompletionStage<Long> sum = CompletableFuture.completedFuture(0L);
+    for (Reached one : reached()) {
+      sum = sum.thenCombine(one.store().backend().era(), Long::sum);
+    }
+    return sum;
+  }
+
   /** The setting {@code append-timeout}. */
   public Duration configuredTimeout() {
     return reached().isEmpty() ? DEFAULT_TIMEOUT : stores().get(0).settings().appendTimeout();

@@ -33,6 +33,7 @@ import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.StreamPlace;
 import io.holdfast.internal.feed.paging.FeedPages;
 import io.holdfast.internal.feed.paging.FeedRow;
+import io.holdfast.internal.feed.paging.RemovedBatches;
 import io.holdfast.internal.feed.paging.WantedEvents;
 import io.holdfast.internal.feed.selection.EntryFilter;
 import io.holdfast.internal.feed.selection.SeenStreams;
@@ -301,7 +302,9 @@ public final class Feed {
 
   private FeedPages pages(FeedFilter filter, Use use) {
     return new FeedPages(
-        () -> new WantedEvents(copies, reads, filter, clocks.now()),
+        () ->
+            new WantedEvents(
+                copies, reads, new RemovedBatches(storage::emptiedStreams), filter, clocks.now()),
         storage.readBudget(),
         use,
         settings.maxEventsAhead(),

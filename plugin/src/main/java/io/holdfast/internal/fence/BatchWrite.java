@@ -164,7 +164,7 @@ final class BatchWrite<R> {
                           stream.setLastAuthor(batch.author());
                           stream.endWrite(
                               tenure, stream.content().withHighest(batch.lastSequenceNr()));
-                          stream.reportTo(storage);
+                          stream.reportTo(storage, batch.transaction());
                         }
                       });
             });

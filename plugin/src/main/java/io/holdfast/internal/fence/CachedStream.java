@@ -9,6 +9,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.memory.SizeBound;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -141,8 +142,8 @@ final class CachedStream {
   }
 
   /** Must follow each batch and takeover; see {@link FenceStorage#reportStored}. */
-  CachedStream reportTo(FenceStorage<?> storage) {
-    storage.reportStored(persistenceId, epoch(), highestSequenceNr());
+  CachedStream reportTo(FenceStorage<?> storage, @Nullable UUID transaction) {
+    storage.reportStored(persistenceId, epoch(), highestSequenceNr(), transaction);
     return this;
   }
 

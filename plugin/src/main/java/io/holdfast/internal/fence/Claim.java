@@ -143,7 +143,9 @@ final class Claim {
             outcome ->
                 outcome.won().isPresent()
                     ? completedFuture(
-                        stream.endTakeover(outcome.won().get(), content).reportTo(storage))
+                        stream
+                            .endTakeover(outcome.won().get(), content)
+                            .reportTo(storage, /* transaction= */ null))
                     : contest(stream, outcome.row().orElseThrow(), /* attempt= */ 1));
   }
 
@@ -329,7 +331,7 @@ final class Claim {
             adopted ->
                 stream
                     .endTakeover(Tenure.byClaim(epoch), StreamContent.of(previous, head))
-                    .reportTo(storage));
+                    .reportTo(storage, /* transaction= */ null));
   }
 
   private CompletionStage<Void> endDeletion(

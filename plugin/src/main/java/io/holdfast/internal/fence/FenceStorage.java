@@ -253,5 +253,6 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
    * Tells of a successful write or takeover. The stream never has a lower epoch or sequence number
    * again.
    */
-  default void reportStored(String persistenceId, long epoch, long sequenceNr) {}
+  default void reportStored(
+      String persistenceId, long epoch, long sequenceNr, @Nullable UUID transaction) {}
 }

@@ -39,6 +39,11 @@ public enum Check {
       Effect.STORE,
       Problem.NODE_UNFIT,
       "Bring the newer data back, or stop all nodes and run `holdfast return-to-service`"),
+  WIDESPREAD_LOSS(
+      "More than five of a node's latest writes are missing, and the writer logs are intact",
+      Effect.ALL_STREAMS,
+      Problem.NODE_UNFIT,
+      "Bring the rows back, or run `holdfast streams accept-losses` while the nodes run"),
   UNSAFE_OPTION(
       "An option of the keyspace or of a table breaks the promise of an acknowledgement",
       Effect.WRITES,

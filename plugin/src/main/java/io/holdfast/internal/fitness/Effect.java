@@ -10,6 +10,7 @@ enum Effect {
   NODE("The node serves no requests, and gives up its shards"),
   TABLES("Nodes refuse whatever depends on the affected tables"),
   STORE("Nodes refuse all streams and all writes; queries can read the stored events"),
+  ALL_STREAMS("Nodes refuse all streams; queries can read the stored events"),
   WRITES("Nodes refuse the writes that depend on it"),
   STREAMS("Nodes refuse each such stream, and serve all others"),
   NONE("Nodes go on");
@@ -39,6 +40,7 @@ enum Effect {
       case NODE -> true;
       case TABLES -> dependsOn(access, name, subjects);
       case STORE -> access != Access.TABLE_READ;
+      case ALL_STREAMS -> access.isOfStream();
       case WRITES -> access.isWrite() && dependsOn(access, name, subjects);
       case STREAMS -> access.isOfStream() && subjects.contains(name);
       case NONE -> false;

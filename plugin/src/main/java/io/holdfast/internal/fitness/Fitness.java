@@ -111,13 +111,14 @@ public final class Fitness {
   /** The failure, without effect, of an operation on this stream or table; empty if it passes. */
   public Optional<StorageException> refusal(Access access, String name) {
     for (Finding stop : stops) {
-      if (stop.check.effect.refuses(access, name, stop.subjects)) {
-        if (stop.check.effect != Effect.STREAMS) {
-          return Optional.of(new StorageException(stop.reason, StorageException.Effect.NONE));
-        } else if (!name.equals(exemptStream)) {
-          String reason = "stream '%s' is refused. %s".formatted(name, stop.reason);
-          return Optional.of(new DamageException(name, reason));
-        }
+      Effect effect = stop.check.effect;
+      boolean isLoss = effect == Effect.STREAMS || effect == Effect.ALL_STREAMS;
+      if (effect.refuses(access, name, stop.subjects) && !(isLoss && name.equals(exemptStream))) {
+        return Optional.of(
+            effect == Effect.STREAMS
+                ? new DamageException(
+                    name, "stream '%s' is refused. %s".formatted(name, stop.reason))
+                : new StorageException(stop.reason, StorageException.Effect.NONE));
       }
     }
     return Optional.empty();
@@ -129,6 +130,12 @@ public final class Fitness {
     return now.isEmpty() || now.get(0).check.effect != Effect.NODE
         ? Optional.empty()
         : Optional.of(now.get(0).reason);
+  }
+
+  /** Like {@link #refusal()}, but empty if the store is gone for all nodes alike. */
+  public Optional<String> refusalOfOnlyThisNode() {
+    List<Finding> now = stops;
+    return now.isEmpty() || now.get(0).check == Check.FOREIGN_STORE ? Optional.empty() : refusal();
   }
 
   public boolean isShutOut() {

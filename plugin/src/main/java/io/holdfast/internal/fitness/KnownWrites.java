@@ -24,8 +24,13 @@ public final class KnownWrites {
   /** Keeps a message far below the size of a frame. */
   private static final int MAX_SHARED_ID_LENGTH = 1_000;
 
-  /** A stream as a node has left it. Members exchange it, so its format may only grow. */
-  public record Written(String persistenceId, long epoch, long sequenceNr) {}
+  /**
+   * A stream as a node has left it. Members exchange it, so its format may only grow.
+   *
+   * @param transaction of which the write was a part; null for none, and from an earlier release
+   */
+  public record Written(
+      String persistenceId, long epoch, long sequenceNr, @Nullable UUID transaction) {}
 
   /**
    * The streams that one node wrote or took last. Its format may only grow.
@@ -57,8 +62,8 @@ public final class KnownWrites {
     logged = new Logged(writer, position);
   }
 
-  public synchronized void add(String persistenceId, long epoch, long sequenceNr) {
-    own.put(persistenceId, new Written(persistenceId, epoch, sequenceNr));
+  public synchronized void add(Written write) {
+    own.put(write.persistenceId(), write);
     count++;
   }
 

@@ -27,6 +27,9 @@ public final class SettingsKeys {
   /** Followed by a store's id: the known writes that were lost when it went back in time. */
   public static final String LOST_WRITES = "lost-writes-";
 
+  /** Followed by a store's id: lost writes that were so many that unknown ones are likely. */
+  public static final String WIDESPREAD_LOSS = "widespread-loss-";
+
   /** Followed by a store's id: the streams that lack a write, and the tables that were removed. */
   public static final String DAMAGE = "damage-";
 

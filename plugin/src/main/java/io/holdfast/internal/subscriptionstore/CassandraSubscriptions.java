@@ -19,6 +19,7 @@ import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.fitness.Fitness.Access;
+import io.holdfast.internal.fitness.GivenUpShards;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CassandraSubscriptions implements SubscriptionStore {
   private final CassandraStorage storage;
+  private final GivenUpShards shards;
   private final Feed feed;
   private final WayBack wayBack;
   private final Bookmarks bookmarks;
@@ -50,6 +52,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   /** Opens the store whose sections have this path in the system's configuration. */
   public CassandraSubscriptions(ClassicActorSystemProvider system, String store) {
     this.storage = CassandraStorage.of(system, store);
+    this.shards = GivenUpShards.of(system);
     this.feed = Feed.get(system, store);
     this.wayBack = new WayBack(storage);
     this.bookmarks = new Bookmarks(storage, feed);
@@ -95,7 +98,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
 
   @Override
   public void onShutOut(Consumer<String> action) {
-    storage.fitness().whenShutOut().thenAccept(action);
+    storage.fitness().whenShutOut().acceptEither(shards.whenAny(), action);
   }
 
   @Override

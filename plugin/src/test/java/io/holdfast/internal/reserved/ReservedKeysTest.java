@@ -100,6 +100,7 @@ class ReservedKeysTest {
                 SettingsKeys.FORMER_ID,
                 SettingsKeys.ORIGIN,
                 SettingsKeys.LOST_WRITES,
+                SettingsKeys.WIDESPREAD_LOSS,
                 SettingsKeys.DAMAGE,
                 SettingsKeys.LOST_DATACENTER));
     assertThat(names)
@@ -110,6 +111,7 @@ class ReservedKeysTest {
             "former-id-",
             "origin-",
             "lost-writes-",
+            "widespread-loss-",
             "damage-",
             "lost-datacenter-");
 

@@ -14,6 +14,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.cql.ResultSet;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.TestCluster;
@@ -158,6 +159,62 @@ class ChangedSchemaTest {
     }
     try (TestCluster restarted = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
       assertUnfit(restarted.node(0), "events", "truncated");
+    }
+  }
+
+  @Test
+  void anIdleNodeRecordsATruncationBeforeItStops() {
+    try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
+        TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, gate.contactPoint())) {
+      appendToAll(cluster.node(0), 1);
+      AtomicInteger checks = countTruncationChecks(gate);
+      await().until(() -> checks.get() > 0); // The node has looked since its last write.
+      execute("TRUNCATE shop.events");
+    }
+    try (TestCluster restarted = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      assertUnfit(restarted.node(0), "events", "truncated");
+    }
+  }
+
+  /** A Cassandra node that replaces another at its address has its host id, but not its records. */
+  @Test
+  void aMissingRecordOfAnEarlierTruncationIsNoAlarm() {
+    try (TestCluster first = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      get(first.store(0).ready());
+    }
+    execute("TRUNCATE shop.events");
+    try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
+        TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, gate.contactPoint())) {
+      Node node = cluster.node(0);
+      appendToAll(node, 1);
+      String idOfTable =
+          "SELECT id FROM system_schema.tables WHERE keyspace_name = 'shop' AND table_name = 'events'";
+      execute(
+          "DELETE truncated_at[%s] FROM system.local WHERE key = 'local'"
+              .formatted(execute(idOfTable).one().getUuid(0)));
+      AtomicInteger checks = countTruncationChecks(gate);
+      await().until(() -> append(node, STREAMS.get(0)).orThrow() != null && checks.get() > 3);
+      Nodes.assertNoAlarm(node);
+    }
+  }
+
+  @Test
+  void aDroppedKeyspaceLeavesTheNodeReadyForTheOtherTenant() {
+    String other = CASSANDRA.newKeyspaceName();
+    String tenant = "tenant = ${holdfast} { cassandra.keyspace = %s }".formatted(other);
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, tenant)) {
+      Node node = cluster.node(0);
+      Node ofTenant =
+          new Node(node.system(), EventStore.builder(node.system()).config("tenant").start());
+      appendToAll(node, 1);
+      appendToAll(ofTenant, 1);
+      execute("DROP KEYSPACE shop");
+      awaitProblem(node, "node-unfit", "was dropped");
+      assertThat(get(health(node).problem())).isEmpty();
+      appendToAll(ofTenant, 2);
+
+      execute("DROP KEYSPACE " + other);
+      await().until(() -> get(health(node).problem()).orElse("").contains("was dropped"));
     }
   }
 

@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.cluster.Cluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,6 +137,43 @@ class DisagreeingNodesTest {
       appendToAll(wrong, 1);
       assertThat(hosted(wrong)).isNotEmpty();
       assertNoAlarm(healthy);
+    }
+  }
+
+  @Test
+  void aNodeThatHasGivenUpItsShardsLeavesTheSubscriptionsOfAllStoresToOthers() {
+    String tenant = "tenant = ${holdfast} { cassandra.keyspace = %s }".formatted(KEYSPACES.empty());
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, tenant)) {
+      Node healthy = cluster.node(0);
+      get(withStoreOfTenant(healthy).store().ready());
+      Node wrong = cluster.addNode("tenant.cassandra.keyspace = " + KEYSPACES.empty());
+      ShardedActors carts = new ShardedActors("Cart", "holdfast").startOn(healthy).startOn(wrong);
+      await().until(() -> carts.regions(healthy) == 2);
+      Set<Node> handling = ConcurrentHashMap.newKeySet();
+      for (Node node : List.of(healthy, wrong)) {
+        DurableSubscription.named("carts")
+            .instances(4)
+            .start(
+                node.store(),
+                event -> {
+                  handling.add(node);
+                  return carts.persistOnce(
+                      node,
+                      event.event().streamId().replace("|", "-") + "-" + event.event().version());
+                });
+      }
+      AtomicInteger versions = new AtomicInteger();
+      await()
+          .until(
+              () -> {
+                appendToAll(healthy, versions.incrementAndGet());
+                return handling.contains(wrong);
+              });
+
+      assertThat(append(withStoreOfTenant(wrong), "Order|1").failure()).isPresent();
+      carts.awaitEndOn(wrong);
+      appendToAll(healthy, versions.incrementAndGet());
+      await().until(() -> carts.withEvents() == Nodes.STREAMS.size() * versions.get());
     }
   }
 

@@ -14,6 +14,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.UnavailableException;
@@ -101,6 +103,25 @@ class LostWritesTest {
     try (TestCluster restarted = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
       appendToOthers(restarted.node(0));
       assertRefuses(restarted.node(0), LOST);
+    }
+  }
+
+  @Test
+  void oneLostTransactionStopsOnlyItsStreams() {
+    try (TcpRelay relay = relayTo(CASSANDRA.contactPoint());
+        TestCluster cluster = startBehind(relay)) {
+      Node node = cluster.node(0);
+      append(node, "Other|1").orThrow();
+      get(
+          node.store()
+              .appendAll(
+                  AppendToStreams.of(
+                      STREAMS.stream().map(Nodes::batch).toArray(AppendBatchInput[]::new))));
+      STREAMS.forEach(this::loseEvents);
+      relay.cut();
+      awaitRecord(STREAMS.size());
+      assertRefuses(node, LOST);
+      append(node, "Other|1").orThrow();
     }
   }
 

@@ -8,7 +8,10 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.it.fixtures.TestCluster.Node;
 import io.holdfast.test.Patience;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Identify;
@@ -30,6 +33,7 @@ final class ShardedActors {
   private final String store;
   private final String role;
   private final Map<String, Integer> counts = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<Void>> awaited = new ConcurrentHashMap<>();
 
   ShardedActors(String type, String store) {
     this(type, store, /* role= */ "");
@@ -53,6 +57,18 @@ final class ShardedActors {
       ClusterSharding.get(sender.system()).entityRefFor(type, "id" + i).tell("Noted");
     }
     await().untilAsserted(() -> assertThat(counts.values()).hasSize(ACTORS).containsOnly(count));
+  }
+
+  /** Like an ask, this fails if the actor does not answer, so that a subscription retries. */
+  CompletionStage<Void> persistOnce(Node sender, String id) {
+    CompletableFuture<Void> stored = new CompletableFuture<>();
+    awaited.put(id, stored);
+    ClusterSharding.get(sender.system()).entityRefFor(type, id).tell("Noted");
+    return stored.orTimeout(3, TimeUnit.SECONDS);
+  }
+
+  int withEvents() {
+    return counts.size();
   }
 
   int regions(Node node) {
@@ -91,8 +107,12 @@ final class ShardedActors {
 
     @Override
     public CommandHandler<String, String, Integer> commandHandler() {
-      return (before, text) ->
-          Effect().persist(text).thenRun(count -> counts.put(persistenceId().id(), count));
+      return (before, text) -> Effect().persist(text).thenRun(this::onStored);
+    }
+
+    private void onStored(Integer count) {
+      counts.put(persistenceId().id(), count);
+      awaited.getOrDefault(persistenceId().entityId(), new CompletableFuture<>()).complete(null);
     }
 
     @Override

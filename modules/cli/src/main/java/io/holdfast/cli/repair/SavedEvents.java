@@ -67,7 +67,7 @@ public final class SavedEvents {
     }
   }
 
-  private static EventRow read(Reads reads, StoredEvent event) {
+  static EventRow read(Reads reads, StoredEvent event) {
     String id = event.persistenceId();
     long version = event.sequenceNr();
     return reads

@@ -39,6 +39,8 @@ final class SettingsShowCommand extends KeyspaceCommand {
       return "the partition size and the table with which this id was first used";
     } else if (name.startsWith(SettingsKeys.LOST_WRITES)) {
       return "writes that were lost when the store went back in time; nodes refuse all streams";
+    } else if (name.startsWith(SettingsKeys.WIDESPREAD_LOSS)) {
+      return "lost writes that were a large share of a sample; nodes refuse all streams";
     } else if (name.startsWith(SettingsKeys.DAMAGE)) {
       return "streams that lack a write, and removed tables; nodes refuse them unless the loss is accepted";
     }

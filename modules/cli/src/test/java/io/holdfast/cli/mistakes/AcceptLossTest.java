@@ -6,22 +6,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.Application;
+import io.holdfast.cli.Tool;
+import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
+import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.DamagedDataException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.cassandra.schema.DamageRecord.Entry;
+import io.holdfast.internal.cassandra.schema.DamageRecord.Kind;
 import io.holdfast.test.TcpRelay;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.apache.pekko.stream.javadsl.Sink;
-import org.assertj.core.api.InstanceOfAssertFactories;
+import org.assertj.core.api.Assertions;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,21 +53,24 @@ class AcceptLossTest {
           "row", List.of(1L, 2L, 3L, 4L, 5L),
           "deleted", List.of());
 
+  private static final String DELETE =
+      "DELETE FROM KS.events WHERE persistence_id = ? AND partition_nr = 0";
+
   private final Scene scene = new Scene(CASSANDRA);
 
   @Test
   void eachStreamGoesOnAfterItsLostVersions(@TempDir Path saved) throws Exception {
     try (TcpRelay relay = TcpRelay.start(CASSANDRA.contactPoint(), TcpRelay.Connection::plain);
-        Application node = startBehind(relay)) {
+        Application node = scene.startBehind(relay)) {
       for (String stream : REMAINING.keySet()) {
         node.append(stream, 2);
         node.append(stream, 3);
+        scene.awaitCopy(stream, 5);
       }
       get(node.store().deleteStream("deleted", ExpectedVersion.any()));
-      String delete = "DELETE FROM KS.events WHERE persistence_id = ? AND partition_nr = 0";
-      scene.execute(delete + " AND seq_nr > 2", "batch");
-      scene.execute(delete + " AND seq_nr = 5", "torn");
-      scene.execute(delete, "partition");
+      scene.execute(DELETE + " AND seq_nr > 2", "batch");
+      scene.execute(DELETE + " AND seq_nr = 5", "torn");
+      scene.execute(DELETE, "partition");
       scene.execute("DELETE FROM KS.streams WHERE persistence_id IN ('row', 'deleted')");
       relay.cut();
       await()
@@ -91,18 +105,96 @@ class AcceptLossTest {
       }
     }
     scene.run(0, "verify");
-    assertThat(saved.toFile().listFiles())
-        .singleElement(InstanceOfAssertFactories.FILE)
-        .content()
-        .hasLineCount(2);
+    // The copies of "batch" and "torn" have 3–5, and those of "partition" have 1–5.
+    assertThat(savedLines(saved)).hasSize(3 + 3 + 5);
   }
 
-  private Application startBehind(TcpRelay relay) {
-    String address = "datastax-java-driver.basic.contact-points = [\"127.0.0.1:%s\"]";
-    return Application.start(
-        ConfigFactory.parseString(address.formatted(relay.port())).withFallback(CASSANDRA.config()),
-        scene.tool.keyspace(),
-        100_000);
+  private static List<String> savedLines(Path folder) {
+    return Stream.of(folder.toFile().listFiles())
+        .flatMap(file -> Assertions.linesOf(file).stream())
+        .toList();
+  }
+
+  private void loseLastEvent(Application node, TcpRelay relay, String stream, long version) {
+    scene.awaitCopy(stream, version);
+    scene.execute(DELETE + " AND seq_nr = ?", stream, version);
+    relay.cut();
+    await().until(() -> scene.isRefused(node, stream) && scene.hasRecordedLoss());
+  }
+
+  /** The record has only the version that the owner had reached when it looked. */
+  @Test
+  void aBusyStreamGoesOnAfterItsHighestLoggedVersion(@TempDir Path saved) throws Exception {
+    scene.fill("busy"); // The row then has the head 5, because the next node takes the stream over.
+    try (Application node = scene.start()) {
+      node.append("busy", 2);
+      long epoch = scene.execute("SELECT max(writetime(header)) FROM KS.events").get(0).getLong(0);
+      scene.execute(DELETE, "busy");
+      assertThat(node.append("busy", 3)).isEqualTo(10);
+      try (KeyspaceReader keyspace = scene.tool.open()) {
+        get(keyspace.damage().add(List.of(new Entry(Kind.LOST, epoch, 7, "lacks 7", "busy"))));
+      }
+      assertThat(scene.run(0, "stream accept-loss busy -y --save-to " + saved).out())
+          .contains("version 10");
+      assertThat(node.append("busy", 1)).isEqualTo(11);
+      assertThat(versions(node, "busy")).containsExactly(11L);
+    }
+  }
+
+  @Test
+  void theNodeThatWroteTheEventsForgetsThem(@TempDir Path saved) throws Exception {
+    try (TcpRelay relay = TcpRelay.start(CASSANDRA.contactPoint(), TcpRelay.Connection::plain);
+        Application node = scene.startBehind(relay)) {
+      List<Long> followed = new CopyOnWriteArrayList<>();
+      subscribe(node, "running", followed); // While a reader runs, the node caches its log.
+      var accounts = Balance.on(node);
+      get(accounts.handle("Account|1", 50));
+      await().until(() -> followed.size() == 1);
+      get(accounts.handle("Account|1", 100));
+      node.append("Other|1", 1);
+      await().until(() -> followed.size() == 3);
+      loseLastEvent(node, relay, "Account|1", 2);
+      scene.run(0, "stream accept-loss Account|1 -y --save-to " + saved);
+
+      List<Long> rebuilt = new CopyOnWriteArrayList<>();
+      subscribe(node, "rebuilt", rebuilt);
+      await().until(() -> rebuilt.size() >= 2);
+      SoftAssertions softly = new SoftAssertions();
+      softly.assertThat(rebuilt).containsExactly(1L, 1L);
+      softly.assertThat(savedLines(saved)).hasSize(1).allMatch(line -> line.contains("100"));
+      softly
+          .assertThatThrownBy(() -> get(accounts.handle("Account|1", -100)))
+          .hasMessageContaining("the balance is only 50");
+      softly.assertAll();
+    }
+  }
+
+  private static void subscribe(Application node, String name, List<Long> versions) {
+    DurableSubscription.named(name)
+        .start(
+            node.store(),
+            event -> {
+              versions.add(event.event().version());
+              return CompletableFuture.completedFuture(null);
+            });
+  }
+
+  @Test
+  void namesTheOtherStreamsOfALostTransaction(@TempDir Path saved) throws Exception {
+    try (TcpRelay relay = TcpRelay.start(CASSANDRA.contactPoint(), TcpRelay.Connection::plain);
+        Application node = scene.startBehind(relay)) {
+      List<NewEvent<?>> events = List.of(NewEvent.of("Moved", "ten"));
+      get(
+          node.store()
+              .appendAll(
+                  AppendToStreams.of(
+                      AppendBatchInput.of("from", events), AppendBatchInput.of("to", events))));
+      node.append("unrelated", 1);
+      loseLastEvent(node, relay, "from", 1);
+      Tool.Result result = scene.run(0, "stream accept-loss from -y --json --save-to " + saved);
+      assertThat(result.err()).contains("transaction", "'to'").doesNotContain("unrelated");
+      assertThat(result.json().path("otherStreams").toString()).isEqualTo("[\"to\"]");
+    }
   }
 
   private static List<Long> versions(Application node, String stream) throws Exception {

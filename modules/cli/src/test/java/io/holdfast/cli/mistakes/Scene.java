@@ -4,15 +4,20 @@ package io.holdfast.cli.mistakes;
 import static io.holdfast.cli.Application.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.Application;
 import io.holdfast.cli.Tool;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.cassandra.schema.SchemaSetup;
+import io.holdfast.internal.cassandra.table.TokenRange;
+import io.holdfast.test.TcpRelay;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
 import java.util.function.Supplier;
@@ -34,6 +39,41 @@ final class Scene {
 
   Application start(int partitionSize) {
     return Application.start(cassandra.config(), tool.keyspace(), partitionSize);
+  }
+
+  /** Cutting the relay makes the node reconnect, and look for its latest writes. */
+  Application startBehind(TcpRelay relay) {
+    String address = "datastax-java-driver.basic.contact-points = [\"127.0.0.1:%s\"]";
+    return Application.start(
+        ConfigFactory.parseString(address.formatted(relay.port())).withFallback(cassandra.config()),
+        tool.keyspace(),
+        100_000);
+  }
+
+  /** A copy is stored after the acknowledgement, and is lost if the connection ends first. */
+  void awaitCopy(String stream, long lastVersion) {
+    try (KeyspaceReader keyspace = tool.open()) {
+      await()
+          .until(
+              () ->
+                  get(keyspace.scanCopies(TokenRange.part(0, 1)).all()).stream()
+                      .flatMap(List::stream)
+                      .anyMatch(
+                          batch ->
+                              batch.persistenceId().equals(stream)
+                                  && batch.lastSequenceNr() == lastVersion));
+    }
+  }
+
+  boolean isRefused(Application node, String stream) throws Exception {
+    return get(
+        node.store()
+            .getStreamVersion(stream)
+            .handle((version, failure) -> String.valueOf(failure).contains("has lost writes")));
+  }
+
+  boolean hasRecordedLoss() {
+    return rows("settings").toString().contains("lost;");
   }
 
   /** Stores the events 1–2 and 3–5 in each stream, and stops the node. */

@@ -278,32 +278,51 @@ public final class BatchReads {
 
   /** The epoch of the row that follows the head; 0 if it is missing or has no header. */
   public CompletionStage<Long> epochAfter(String persistenceId, long head) {
-    return epochIn(persistenceId, table.partitions().after(head), head + 1);
+    return headerIn(persistenceId, table.partitions().after(head), head + 1)
+        .thenApply(BatchReads::epochOrZero);
   }
 
-  /** Like {@link #epochAfter}, for any row of a batch. It may be in one of two partitions. */
+  /** Like {@link #epochAfter}, for any row of a batch. */
   public CompletionStage<Long> epochOf(String persistenceId, long sequenceNr) {
-    long highest = table.partitions().highestOf(Math.max(1, sequenceNr));
-    return epochIn(persistenceId, highest, sequenceNr)
-        .thenCompose(
-            epoch ->
-                epoch > 0 || highest == 0
-                    ? CompletableFuture.completedFuture(epoch)
-                    : epochIn(persistenceId, highest - 1, sequenceNr));
+    return headerOf(persistenceId, sequenceNr).thenApply(BatchReads::epochOrZero);
   }
 
-  private CompletionStage<Long> epochIn(String persistenceId, long partitionNr, long sequenceNr) {
+  /** Whether a sequence number has a row without an event, from an epoch after the given one. */
+  public CompletionStage<Boolean> isLaterFiller(String persistenceId, long sequenceNr, long epoch) {
+    return headerOf(persistenceId, sequenceNr)
+        .thenApply(
+            row ->
+                epochOrZero(row) > epoch && HeaderColumns.read(row.orElseThrow()).columns() == 0);
+  }
+
+  private static long epochOrZero(Optional<Row> row) {
+    return row.map(BatchRows::epoch).orElse(0L);
+  }
+
+  /** The row may be in one of two partitions. */
+  private CompletionStage<Optional<Row>> headerOf(String persistenceId, long sequenceNr) {
+    long highest = table.partitions().highestOf(Math.max(1, sequenceNr));
+    return headerIn(persistenceId, highest, sequenceNr)
+        .thenCompose(
+            row ->
+                row.isPresent() || highest == 0
+                    ? CompletableFuture.completedFuture(row)
+                    : headerIn(persistenceId, highest - 1, sequenceNr));
+  }
+
+  private CompletionStage<Optional<Row>> headerIn(
+      String persistenceId, long partitionNr, long sequenceNr) {
     BoundStatement select =
         statements.get(EventsTable.SELECT_EPOCH).bind(persistenceId, partitionNr, sequenceNr);
     return readRow("read the epoch of", persistenceId, select)
         .thenApply(
             rows -> {
               if (rows.isEmpty() || !HeaderColumns.isIn(rows.get(0))) {
-                return 0L;
+                return Optional.empty();
               }
               // Throws if the header was changed, because its write time is then no epoch.
               HeaderColumns.read(persistenceId, rows.get(0));
-              return BatchRows.epoch(rows.get(0));
+              return Optional.of(rows.get(0));
             });
   }
 

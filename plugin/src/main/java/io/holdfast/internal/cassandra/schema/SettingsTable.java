@@ -86,13 +86,19 @@ public final class SettingsTable {
 
   /** When the feed was last turned on, by Cassandra's clock; empty if it is off. */
   public CompletionStage<Optional<Instant>> feedSince() {
-    return requests
-        .send(statements.get(SELECT_WITH_TIME).bind(Schema.FEED), "read a setting")
+    return readWithTime(Schema.FEED)
         .thenApply(
-            read ->
-                Optional.ofNullable(read.one())
+            found ->
+                found
                     .filter(row -> "on".equals(row.getString(0)))
                     .map(row -> Instant.ofEpochMilli(row.getLong(1) / 1_000)));
+  }
+
+  /** The value, and its write time. */
+  CompletionStage<Optional<Row>> readWithTime(String name) {
+    return requests
+        .send(statements.get(SELECT_WITH_TIME).bind(name), "read a setting")
+        .thenApply(read -> Optional.ofNullable(read.one()));
   }
 
   /** Whether a return to service has replaced this id of the store. */

@@ -55,6 +55,14 @@ public final class StoreOrigin {
             });
   }
 
+  /** When the first node used this id of the store, by Cassandra's clock; empty if none has. */
+  public static CompletionStage<Optional<Long>> firstUseMicros(
+      SettingsTable table, String storeId) {
+    return table
+        .readWithTime(SettingsKeys.ORIGIN + storeId)
+        .thenApply(row -> row.map(found -> found.getLong(1)));
+  }
+
   private static String keptId(StoreIdentity store) {
     return ("keyspace '%s' was restored or cloned, but still has the id %s. A reader with an offset from after the"
             + " backup would skip events. Stop all nodes, and follow docs/operations/recovery.md, \"Returning to service\"."

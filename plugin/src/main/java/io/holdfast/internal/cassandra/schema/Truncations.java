@@ -71,8 +71,9 @@ public final class Truncations {
     host = local.getUuid(0);
     Map<String, Long> before = times.put(requireNonNull(local.getUuid(0)), now);
     return WATCHED.stream()
+        // A node that has replaced another at its address has the same id, and no earlier record.
         .filter(
-            table -> before != null && !requireNonNull(now.get(table)).equals(before.get(table)))
+            table -> before != null && now.getOrDefault(table, 0L) > before.getOrDefault(table, 0L))
         .collect(toSet());
   }
 
@@ -92,6 +93,16 @@ public final class Truncations {
   public synchronized long emptiedBefore() {
     Map<String, Long> last = times.getOrDefault(host, Map.of());
     return 1_000 * OF_STREAMS.stream().mapToLong(one -> last.getOrDefault(one, 0L)).min().orElse(0);
+  }
+
+  /**
+   * A time just after both {@code events} and {@code streams} were truncated; 0 if one never was.
+   */
+  public synchronized long streamsRemovedMicros() {
+    Map<String, Long> last = times.getOrDefault(host, Map.of());
+    long events = last.getOrDefault("events", 0L);
+    long streams = last.getOrDefault("streams", 0L);
+    return events == 0 || streams == 0 ? 0 : 1_000 * (Math.min(events, streams) + 1);
   }
 
   /** The tables {@link #OF_STREAMS} that have no row. */

@@ -53,6 +53,9 @@ public final class CommitLogSyncCheck {
    * {@link IllegalStateException} if the start is refused.
    */
   public CompletionStage<Void> atStart(CqlSession session) {
+    if (!settings.disposable()) {
+      DirectCommitLog.warning(session, settings).thenAccept(found -> found.ifPresent(LOG::warn));
+    }
     CompletionStage<CommitLogSyncModes> read = askNodes(session);
     return settings.requireCommitLogSync() ? read.thenAccept(this::require) : completedFuture(null);
   }

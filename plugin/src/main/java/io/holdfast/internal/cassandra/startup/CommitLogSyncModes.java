@@ -31,7 +31,7 @@ public record CommitLogSyncModes(SortedMap<String, String> byNode) {
   /** Asks the nodes that take part in the requests of a store. Never fails. */
   public static CompletionStage<CommitLogSyncModes> read(
       CqlSession session, CassandraSettings settings) {
-    return ServerSettings.readOne(session, settings, SETTING)
+    return ServerSettings.readOne(session, settings, QuorumNodes.of(session, settings), SETTING)
         .thenApply(
             servers -> {
               SortedMap<String, String> modes = new TreeMap<>();

@@ -58,8 +58,9 @@ public record ServerSettings(
 
   /** Reads one setting. Never fails. */
   static CompletionStage<List<ServerSettings>> readOne(
-      CqlSession session, CassandraSettings settings, String name) {
-    return read(session, settings, "%s WHERE name = '%s'".formatted(SELECT, name), VALUE, TIMEOUT);
+      CqlSession session, CassandraSettings settings, List<Node> nodes, String name) {
+    String cql = "%s WHERE name = '%s'".formatted(SELECT, name);
+    return read(session, settings, nodes, cql, VALUE, TIMEOUT);
   }
 
   /** Reads a system property of each node's JVM. Never fails. */
@@ -79,15 +80,23 @@ public record ServerSettings(
 
   private static CompletionStage<List<ServerSettings>> read(
       CqlSession session, CassandraSettings settings, String cql, String column, Duration timeout) {
+    return read(session, settings, QuorumNodes.of(session, settings), cql, column, timeout);
+  }
+
+  private static CompletionStage<List<ServerSettings>> read(
+      CqlSession session,
+      CassandraSettings settings,
+      List<Node> asked,
+      String cql,
+      String column,
+      Duration timeout) {
     // One page, because Cassandra builds all the several hundred rows again for each page.
     SimpleStatement select =
         SimpleStatement.newInstance(cql)
             .setConsistencyLevel(settings.consistency().level)
             .setPageSize(Integer.MAX_VALUE);
     List<Node> nodes =
-        QuorumNodes.of(session, settings).stream()
-            .sorted(Comparator.comparing(ServerSettings::addressOf))
-            .toList();
+        asked.stream().sorted(Comparator.comparing(ServerSettings::addressOf)).toList();
     return Stages.results(nodes, node -> ask(session, node, select, column, timeout));
   }
 

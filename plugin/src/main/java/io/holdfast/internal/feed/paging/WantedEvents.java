@@ -59,6 +59,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
 
   private final CopyReads copyReads;
   private final EntryReads streamReads;
+  private final RemovedBatches removed;
   private final FeedFilter filter;
   private final Moment readerBegan;
 
@@ -71,7 +72,13 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   private volatile Estimate estimate = Estimate.FIRST;
   private volatile LongConsumer onDeleted = events -> {};
 
-  public WantedEvents(CopyReads copyReads, EntryReads streams, FeedFilter filter, Moment began) {
+  public WantedEvents(
+      CopyReads copyReads,
+      EntryReads streams,
+      RemovedBatches removed,
+      FeedFilter filter,
+      Moment began) {
+    this.removed = removed;
     this.copyReads = copyReads;
     this.streamReads = streams;
     this.filter = filter;
@@ -123,6 +130,16 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   /** A request names the memory that it needs. Its batches stay queued until it has that room. */
   private Request<FeedRow> requestFor(List<WantedBatch> batches, double copiesToFetch) {
     String operation = EventPages.operation(batches.get(0).part().entry().persistenceId());
+    if (removed.needsCheck(batches)) { // The next page reads those that remain.
+      return new Request<>(
+          operation,
+          Need.of(0),
+          room ->
+              removed
+                  .check(dequeue(batches))
+                  .thenAccept(this::putBack)
+                  .thenApply(back -> List.of()));
+    }
     if (copiesToFetch > 0) {
       Need need = copyReads.need((long) copiesToFetch, /* decoded= */ batches.size());
       return new Request<>(operation, need, room -> readCopies(dequeue(batches), room));

@@ -19,19 +19,21 @@ import java.util.Map;
 public final class SeenStreams {
   private static final int MAX_STREAMS = 10_000;
 
-  private final Map<String, Long> highest = new RecentEntries<>(MAX_STREAMS);
+  private record Highest(long sequenceNr, long epoch) {}
+
+  private final Map<String, Highest> highest = new RecentEntries<>(MAX_STREAMS);
 
   /**
    * Each stream's events are first delivered in order, so everything up to the highest sequence
-   * number has been seen.
+   * number has been seen. A later epoch uses such a number only after the store was emptied.
    */
   boolean isSeen(LogEntry batch) {
-    Long seen = highest.get(batch.persistenceId());
-    return seen != null && seen >= batch.lastSequenceNr();
+    Highest seen = highest.get(batch.persistenceId());
+    return seen != null && seen.sequenceNr >= batch.lastSequenceNr() && seen.epoch >= batch.epoch();
   }
 
   public void add(LogEntry batch) {
-    highest.put(batch.persistenceId(), batch.lastSequenceNr());
+    highest.put(batch.persistenceId(), new Highest(batch.lastSequenceNr(), batch.epoch()));
   }
 
   /**

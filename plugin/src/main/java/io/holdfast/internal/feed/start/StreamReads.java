@@ -189,8 +189,8 @@ public final class StreamReads {
     if (first > last) {
       return;
     }
-    // Later stages take log entries, so make one up. Nobody asks for its epoch, types and tags.
-    LogEntry entry = new LogEntry(id, first, last, 0, Set.of(), Set.of());
+    // Later stages take log entries, so make one up. It stands for these events in any epoch.
+    LogEntry entry = new LogEntry(id, first, last, /* epoch= */ Long.MAX_VALUE, Set.of(), Set.of());
     reader.seen().add(entry); // The reader then skips these events in the logs.
     for (EventRow event : stream.scanned().events()) {
       if (event.sequenceNr() >= first
