@@ -63,8 +63,7 @@ final class Life {
     int faults = 0;
     try {
       actors.add(counter.start(nodes.get(node)));
-      Counter.add(current(), Counter.SNAPSHOT_EVERY - 10);
-      awaitWrite();
+      awaitWrite(List.of(Counter.add(current(), Counter.SNAPSHOT_EVERY - 10)));
       for (int step = 0; step < STEPS; step++) {
         faults += step() ? 1 : 0;
         counter.witness().assertNoWrongState();
