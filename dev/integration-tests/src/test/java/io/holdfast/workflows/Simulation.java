@@ -104,8 +104,16 @@ final class Simulation {
               "Trip",
               Pinged.class,
               (step, ping) -> step.state() ? step.record(new Noted("ping")) : step)
-          .onDeadline(Tick.class, (step, tick) -> step.record(new Noted("tick")))
-          .onRefused(
+          .onDeadline(Tick.class, (step, tick) -> step.record(new Noted("tick")));
+
+  private static final ProcessManager<Boolean, Noted> PLAIN_TRIP =
+      TRIP.onRefused(Doors.Visit.class, (step, refusal) -> step.record(new Noted("refused")));
+
+  /**
+   * Only some runs have it, because its commands leave fewer steps with faults for the deadlines.
+   */
+  private static final ProcessManager<Boolean, Noted> CHAINED_TRIP =
+      TRIP.onRefused(
               Doors.Visit.class, (step, refusal) -> link(step.record(new Noted("refused")), 1))
           .onAccepted(Doors.Visit.class, Simulation::goOn);
 
@@ -143,6 +151,7 @@ final class Simulation {
   private final List<String> violations = new ArrayList<>();
   private final SimulatedSubscription subscription;
   private final boolean hasSkew;
+  private final boolean hasChains;
   private EventStore store;
   private long maxSkewMillis;
   private int frozen;
@@ -153,6 +162,7 @@ final class Simulation {
     this.bug = bug;
     this.store = newStore();
     this.hasSkew = seed % 2 == 0;
+    this.hasChains = Math.floorMod(seed, 4) == 3;
     feed.addAll(
         await(store.streams("Trip", TripEvent.class).append("old", new Begun(0, 0))).events());
     this.subscription = new SimulatedSubscription(feed, random, bug);
@@ -317,14 +327,8 @@ final class Simulation {
     Targets targets = new Targets(Map.of(Doors.Command.class, Doors.on(view, command -> {})));
     InstantSource own =
         bug == Bug.EVENTS_OVERTAKE_DEADLINES ? InstantSource.fixed(Instant.EPOCH) : time;
-    return new Engine(
-        TRIP.definition(),
-        new Routing(TRIP.definition(), view),
-        targets,
-        wheel,
-        own,
-        subscription,
-        () -> {});
+    var trip = (hasChains ? CHAINED_TRIP : PLAIN_TRIP).definition();
+    return new Engine(trip, new Routing(trip, view), targets, wheel, own, subscription, () -> {});
   }
 
   /** Handles the feed, or runs deadlines. */
@@ -528,6 +532,8 @@ final class Simulation {
       }
       if (!hasSkew) {
         checkOrder(trip);
+      }
+      if (hasChains) {
         checkChain(trip);
       }
     }
@@ -611,7 +617,7 @@ final class Simulation {
   }
 
   private List<Long> expectedEffects(String trip) {
-    return List.of(1L, 1L, 1L, 1L, 1L, (long) pingsOf(trip).size());
+    return List.of(1L, 1L, 1L, 1L, hasChains ? 1L : 0L, (long) pingsOf(trip).size());
   }
 
   private List<Long> pingsOf(String trip) {

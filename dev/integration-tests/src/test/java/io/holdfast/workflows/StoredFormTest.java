@@ -1,18 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
-import io.holdfast.internal.workflows.Engine;
-import io.holdfast.internal.workflows.common.Host;
-import io.holdfast.internal.workflows.common.Memos;
-import io.holdfast.internal.workflows.intake.Inputs;
-import io.holdfast.internal.workflows.process.ProcessState;
-import io.holdfast.internal.workflows.process.Routing;
-import io.holdfast.internal.workflows.process.Targets;
-import io.holdfast.internal.workflows.progress.FormerMarks;
-import io.holdfast.internal.workflows.progress.FormerOffers;
-import io.holdfast.internal.workflows.progress.Offer;
-import io.holdfast.internal.workflows.progress.ProgressLog;
-import io.holdfast.internal.workflows.timers.TimingWheel;
 import static io.holdfast.eventstore.Blocking.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,6 +14,18 @@ import io.holdfast.eventstore.subscription.PositionLog;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.workflows.Engine;
+import io.holdfast.internal.workflows.common.Host;
+import io.holdfast.internal.workflows.common.Memos;
+import io.holdfast.internal.workflows.intake.Inputs;
+import io.holdfast.internal.workflows.process.ProcessState;
+import io.holdfast.internal.workflows.process.Routing;
+import io.holdfast.internal.workflows.process.Targets;
+import io.holdfast.internal.workflows.progress.FormerMarks;
+import io.holdfast.internal.workflows.progress.FormerOffers;
+import io.holdfast.internal.workflows.progress.Offer;
+import io.holdfast.internal.workflows.progress.ProgressLog;
+import io.holdfast.internal.workflows.timers.TimingWheel;
 import io.holdfast.it.workflows.Doors;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;

@@ -217,7 +217,8 @@ class GeneratedManagersTest {
     for (StreamDomainEvent<?> event : get(store.readStream(streamOf(process))).events()) {
       if (event.version() <= Math.max(1, arrivedAt)) {
         continue;
-      } else if (event.payload() instanceof Stepped) {
+      }
+      if (event.payload() instanceof Stepped) {
         return Optional.of(rounds.values().stream().reduce(0, Math::max));
       } else if (event.payload() instanceof ProcessCommandAnswered answer) {
         answered = rounds.getOrDefault(answer.id(), 0);

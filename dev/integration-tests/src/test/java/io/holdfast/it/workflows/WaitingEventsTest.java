@@ -157,7 +157,7 @@ class WaitingEventsTest extends WorkflowsFixture {
     idle(workflows);
 
     assertThat(failureOfShortWait(workflows))
-.isInstanceOfSatisfying(
+        .isInstanceOfSatisfying(
             NotHandledException.class,
             it -> assertThat(it.reason()).isEqualTo(NotHandledException.Reason.TIMED_OUT))
         .hasMessageContainingAll("deadline Wake", "has failed", "IllegalStateException");
@@ -172,7 +172,11 @@ class WaitingEventsTest extends WorkflowsFixture {
 
   private Throwable failureOfShortWait(Workflows workflows) {
     idle(workflows);
-    return get(workflows.subscription(name).awaitHandled(name + "x|1", 1, Duration.ofSeconds(3)).handle((done, failure) -> failure));
+    return get(
+        workflows
+            .subscription(name)
+            .awaitHandled(name + "x|1", 1, Duration.ofSeconds(3))
+            .handle((done, failure) -> failure));
   }
 
   @Test
@@ -181,7 +185,8 @@ class WaitingEventsTest extends WorkflowsFixture {
     delete("1");
     Workflows failing = run(manager(/* isFixed= */ false));
 
-    assertThat(failureOfShortWait(failing)).hasMessageContaining("waits in process '1' for deadline Wake");
+    assertThat(failureOfShortWait(failing))
+        .hasMessageContaining("waits in process '1' for deadline Wake");
 
     get(failing.stop());
     Workflows fixed = run(manager(/* isFixed= */ true));

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.workflows;
 
-import java.util.function.LongSupplier;
-import java.util.function.BooleanSupplier;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -29,6 +27,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -90,14 +90,18 @@ record AwaitedSteps(
                             : failedFuture(failure))
                 .thenCompose(
                     goesOn -> {
-                      long pause = pauseMillis.getAndUpdate(it -> Math.min(2 * it, MAX_PAUSE_MILLIS));
-                      return goesOn ? trueAfter(Math.min(pause, leftMillis.getAsLong())) : completedFuture(false);
+                      long pause =
+                          pauseMillis.getAndUpdate(it -> Math.min(2 * it, MAX_PAUSE_MILLIS));
+                      return goesOn
+                          ? trueAfter(Math.min(pause, leftMillis.getAsLong()))
+                          : completedFuture(false);
                     }));
   }
 
   private CompletionStage<Boolean> trueAfter(long millis) {
     return CompletableFuture.supplyAsync(
-        () -> true, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, host.executor()));
+        () -> true,
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, host.executor()));
   }
 
   /**
