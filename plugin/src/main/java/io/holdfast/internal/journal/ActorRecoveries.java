@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.async.SharedThreads;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;

@@ -26,7 +26,8 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
   /**
    * Takes the events of a replay.
    *
-   * @param whenTaken completes when the actor has taken all events so far, so that only one page waits
+   * @param whenTaken completes when the actor has taken all events so far, so that only one page
+   *     waits
    */
   record Receiver(Consumer<PersistentRepr> consumer, Supplier<CompletionStage<Void>> whenTaken) {}
 
