@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.it.fixtures.TestCluster.Node;
 import io.holdfast.test.Patience;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +29,9 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 /** An application's persistent actors in Cluster Sharding, which count their events. */
 final class ShardedActors {
   private static final int ACTORS = 10;
+
+  /** The application's own timeout. It leads to a retry, and fails no test. */
+  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(3);
 
   private final EntityTypeKey<String> type;
   private final String store;
@@ -64,7 +68,7 @@ final class ShardedActors {
     CompletableFuture<Void> stored = new CompletableFuture<>();
     awaited.put(id, stored);
     ClusterSharding.get(sender.system()).entityRefFor(type, id).tell("Noted");
-    return stored.orTimeout(3, TimeUnit.SECONDS);
+    return stored.orTimeout(ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   int withEvents() {
