@@ -72,6 +72,9 @@ class OldDataGuideTest {
 
     static void delete(EventStore store, Path idFile) throws IOException {
       for (String id : Files.readAllLines(idFile)) {
+        if (!Blocking.await(store.getStreamInfo(id)).closed()) {
+          throw new IllegalArgumentException("There is no closed stream '" + id + "'");
+        }
         Blocking.await(store.deleteStream(id, ExpectedVersion.any()));
       }
     }

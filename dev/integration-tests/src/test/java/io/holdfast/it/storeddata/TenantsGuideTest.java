@@ -87,13 +87,15 @@ class TenantsGuideTest {
 
     @Override
     public CompletionStage<AppendAllOutcome> onAppend(AppendToStreams input, Append next) {
-      Set<String> tenants = new HashSet<>();
+      List<String> ids = new ArrayList<>(input.checks().keySet());
       List<AppendBatchInput> batches = new ArrayList<>();
       for (AppendBatchInput batch : input.batches()) {
         String id = batch.streamId();
-        if (covers(id)) tenants.add(tenantOf(id));
-        if (tenants.size() > 1) throw new RejectedException(id, "the transaction has two tenants");
+        ids.add(id);
         batches.add(covers(id) ? tagged(batch, "tenant:" + tenantOf(id)) : batch);
+      }
+      if (ids.stream().filter(Tenants::covers).map(Tenants::tenantOf).distinct().count() > 1) {
+        throw new RejectedException(ids.get(0), "the transaction has two tenants");
       }
       return next.send(new AppendToStreams(batches, input.checks()));
     }
@@ -102,6 +104,7 @@ class TenantsGuideTest {
       List<NewEvent<?>> events = new ArrayList<>();
       for (NewEvent<?> event : batch.events()) {
         Set<String> tags = new HashSet<>(event.tags());
+        tags.removeIf(former -> former.startsWith("tenant:"));
         tags.add(tag);
         events.add(event.withTags(tags));
       }
@@ -133,7 +136,7 @@ class TenantsGuideTest {
         ProcessManager.named("Billing")
             .inStrictOrder()
             .sends(Bill.class)
-            .on("Order", Placed.class, (step, placed) -> step.send(step.processId(), new Bill()));
+            .on("Order", Placed.class, (step, placed) -> step.send(step.processId(), new Bill()).endWhenAnswered());
 
     static JdbcReadModel orders(JdbcReadModelBuilder builder, EventStore store) {
       String sql = "INSERT INTO orders (tenant, customer_id, name) VALUES (?, ?, ?)";
@@ -256,6 +259,7 @@ class TenantsGuideTest {
       assertThat(rows(model, sql))
           .containsExactlyInAnyOrder("acme Ann Lee", "acme Bob Roy", "acme-eu Eve Fox");
 
+      assertThat(get(workflows.process("Billing", "acme:1")).orElseThrow().ended()).isTrue();
       Path ids = folder.resolve("acme.txt");
       Offboarding.close(system, store, "acme", ids);
       assertThat(shell.run(shell.block(0))).contains("Exported 4 events of 4 streams to 1 file.");
@@ -265,6 +269,9 @@ class TenantsGuideTest {
           .contains("Ann Lee", "Bob Roy")
           .doesNotContain("acme-eu");
 
+      Path edited = Files.writeString(folder.resolve("bom.txt"), "\ufeff" + Files.readString(ids));
+      assertThatThrownBy(() -> OldDataGuideTest.Archive.delete(store, edited))
+          .hasMessageContaining("no closed stream");
       OldDataGuideTest.Archive.delete(store, ids);
       sql.execute("DELETE FROM orders WHERE tenant = 'acme'");
       assertThat(readable(system, store, "acme")).isEmpty();
@@ -314,6 +321,16 @@ class TenantsGuideTest {
             AppendBatchInput.of("Invoice|acme-eu:9", events));
     assertThatThrownBy(() -> Blocking.await(store.appendAll(across)))
         .hasMessageContaining("two tenants");
+    AppendToStreams checking =
+        AppendToStreams.of(AppendBatchInput.of("Invoice|acme:9", events))
+            .checking("Order|acme-eu:1", ExpectedVersion.exactly(1));
+    assertThatThrownBy(() -> Blocking.await(store.appendAll(checking)))
+        .hasMessageContaining("two tenants");
+
+    NewEvent<Billed> copied = events.get(0).withTags(Set.of("tenant:acme"));
+    get(store.appendBatch(AppendBatchInput.of("Invoice|other:9", List.of(copied))));
+    assertThat(get(store.readStream("Invoice|other:9")).events().get(0).tags())
+        .containsExactly("tenant:other");
 
     UniqueKeys emails = get(UniqueKeys.open(store, "Email", SECRET, email -> email));
     get(emails.claim("acme:ann@example.com", "acme:ann").commit());

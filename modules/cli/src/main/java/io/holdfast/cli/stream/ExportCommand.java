@@ -17,9 +17,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
+import java.util.Stack;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -49,19 +53,32 @@ final class ExportCommand extends OneStreamCommand {
 
   @Option(
       names = "--prefix",
+      parameterConsumer = BeforeId.class,
       description = "Exports all streams whose ids begin with ID; '' for all. Needs --out.")
   private boolean isPrefix;
 
   @Option(
       names = "--id-file",
+      parameterConsumer = BeforeId.class,
       description = "Takes ID as a file with one id per line, and exports those. Needs --out.")
   private boolean isIdFile;
 
   @Option(
       names = "--out",
       paramLabel = "FOLDER",
-      description = "A new folder for the files. It appears only when the export is complete.")
+      description =
+          "A new folder for the files. It appears only when all streams are exported. Each stream"
+              + " is read at its own moment, so stop appending if transactions must stay whole.")
   private @Nullable Path out;
+
+  /** Sets a flag and consumes nothing, so that the value in {@code --prefix=Order|} is the ID. */
+  static final class BeforeId implements IParameterConsumer {
+    @Override
+    @SuppressWarnings("JdkObsolete") // picocli's interface has a Stack
+    public void consumeParameters(Stack<String> arguments, ArgSpec flag, CommandSpec command) {
+      flag.setValue(true);
+    }
+  }
 
   @Override
   protected int run(KeyspaceReader keyspace) {

@@ -135,6 +135,8 @@ class BulkExportTest {
             "Exporting", "stream", "export", "--prefix", "Bill|", "--out", out().toString());
     assertThat(interrupted.code()).as(interrupted.toString()).isEqualTo(3);
     assertThat(export(1, "--prefix", "Bills|").err()).contains("no events");
+    assertThat(tool.run("stream", "export", "--prefix=Bills|", "--out=" + out()).err())
+        .contains("no events in the streams whose ids begin with 'Bills|'");
     assertThat(tool.run("stream", "export", "--prefix", "Bill|").code()).isEqualTo(2);
 
     CASSANDRA
