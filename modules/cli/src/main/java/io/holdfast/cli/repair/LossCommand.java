@@ -91,14 +91,8 @@ abstract class LossCommand extends KeyspaceCommand {
                 .formatted(stream));
       }
     }
+    givenUp.forEach((loss, own) -> save(loss.id, own));
     List<EventRow> events = givenUp.values().stream().flatMap(List::stream).toList();
-    if (!events.isEmpty()) {
-      tell(
-          "Saved %s in %s"
-              .formatted(
-                  Plural.of(events.size(), "lost event"),
-                  SavedEvents.save(saveTo, "deleted-events-", events::forEach)));
-    }
     RemainingParts parts = RemainingParts.find(node.reads(), runner, events);
     List<Accepted> results = new ArrayList<>();
     givenUp.forEach(
@@ -112,5 +106,17 @@ abstract class LossCommand extends KeyspaceCommand {
           results.add(new Accepted(loss.id, loss.apply(), others));
         });
     return results;
+  }
+
+  /** Each stream gets its own file, because {@code stream import --after} takes only one. */
+  private void save(String stream, List<EventRow> events) {
+    if (!events.isEmpty()) {
+      tell(
+          "Saved %s of stream '%s' in %s"
+              .formatted(
+                  Plural.of(events.size(), "lost event"),
+                  stream,
+                  SavedEvents.save(saveTo, "deleted-events-", events::forEach)));
+    }
   }
 }

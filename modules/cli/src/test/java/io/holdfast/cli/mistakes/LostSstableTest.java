@@ -81,6 +81,8 @@ class LostSstableTest {
       Tool.Result all = tool.run("streams", "accept-losses", "-y", "--save-to", folder.toString());
       assertThat(all.code()).as(all.toString()).isZero();
       assertThat(all.out()).hasLineCount(DAMAGED.size());
+      assertThat(folder.toFile().list((parent, name) -> name.startsWith("deleted-events-")))
+          .hasSameSizeAs(DAMAGED);
 
       for (String stream : DAMAGED) {
         assertThat(node.append(stream, 1)).as(stream).isEqualTo(3);
