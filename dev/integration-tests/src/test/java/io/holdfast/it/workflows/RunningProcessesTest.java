@@ -148,7 +148,7 @@ class RunningProcessesTest extends WorkflowsFixture {
     assertThat(visitors("late")).containsExactly("reserve", "charge", "ship");
   }
 
-  /** A timed message that is due while a chain runs, and waits for it. */
+  /** A timed message that is due while a chain runs. It waits for the chain, with later events. */
   enum Overdue {
     NONE,
     DEADLINE,
@@ -157,7 +157,7 @@ class RunningProcessesTest extends WorkflowsFixture {
 
   @ParameterizedTest
   @EnumSource
-  void anEventStopsAChainOfMails(Overdue overdue) {
+  void anEventStopsAChainOfMailsUnlessAnEarlierMessageWaitsForIt(Overdue overdue) {
     AtomicInteger sent = new AtomicInteger();
     AtomicInteger sentAtArrival = new AtomicInteger(-1);
     beforeDecision =
@@ -199,8 +199,13 @@ class RunningProcessesTest extends WorkflowsFixture {
     ring("1", "begin");
 
     idle(workflows);
-    assertThat(visitors("1").size()).isBetween(10, sentAtArrival.get() + 3);
-    assertThat(visitors("bill")).hasSize(overdue == Overdue.NONE ? 0 : 1);
+    if (overdue == Overdue.NONE) {
+      assertThat(visitors("1").size()).isBetween(10, sentAtArrival.get() + 3);
+      assertThat(visitors("bill")).isEmpty();
+    } else {
+      assertThat(visitors("1")).hasSize(300);
+      assertThat(visitors("bill")).hasSize(1);
+    }
   }
 
   /** A ring sends many commands. The state counts the knocks and whispers. */

@@ -33,8 +33,8 @@ import java.util.stream.Stream;
  * command for an event has that event's time, so it waits for a timed command that was due by then.
  *
  * <p>One of the {@link WaitingInputs} follows the timed messages that were due before its time, and
- * the untimed commands that precede it. Later commands wait for it. So they also wait for the timed
- * messages before it, which would otherwise let their chain end.
+ * the untimed commands that precede it. Later commands wait for it, unless it is behind a timed
+ * message: that one lets their chain end first.
  */
 final class QueueRun {
   /**
@@ -217,9 +217,7 @@ final class QueueRun {
     long firstDue = firstDue();
     Optional<Outbox.Open> next = inputs.next(it -> timeOf(it).orElseThrow() <= firstDue);
     List<Outbox.Open> round =
-        next.or(() -> inputs.stream().findFirst())
-            .map(input -> before(timeOf(input).orElseThrow(), ready))
-            .orElse(ready);
+        next.map(input -> before(timeOf(input).orElseThrow(), ready)).orElse(ready);
     if (round.isEmpty() || isLooping()) {
       return next.map(input -> take(input, ready)).orElseGet(this::deliverNext);
     }
