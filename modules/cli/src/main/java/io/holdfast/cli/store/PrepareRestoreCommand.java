@@ -45,7 +45,7 @@ public final class PrepareRestoreCommand extends HoldfastCommand {
           new Prepared(replicas.keyspace(), RestorePreparation.tables()),
           out ->
               out.printf(
-                  "Keyspace '%s' is empty, but for subject_keys. Load the backup before a node starts.%n",
+                  "Keyspace '%s' is empty, but for subject_keys. Load the backup next.%n",
                   replicas.keyspace()));
       return ExitCode.FINE;
     }
