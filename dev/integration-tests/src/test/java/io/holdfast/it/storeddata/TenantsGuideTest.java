@@ -136,7 +136,10 @@ class TenantsGuideTest {
         ProcessManager.named("Billing")
             .inStrictOrder()
             .sends(Bill.class)
-            .on("Order", Placed.class, (step, placed) -> step.send(step.processId(), new Bill()).endWhenAnswered());
+            .on(
+                "Order",
+                Placed.class,
+                (step, placed) -> step.send(step.processId(), new Bill()).endWhenAnswered());
 
     static JdbcReadModel orders(JdbcReadModelBuilder builder, EventStore store) {
       String sql = "INSERT INTO orders (tenant, customer_id, name) VALUES (?, ?, ?)";

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.common.StageFailures;
 import io.holdfast.internal.workflows.common.WarningSummary;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -148,7 +148,7 @@ final class NodeHost implements Host {
                     result.completeExceptionally(failure);
                   } else {
                     outages.warn("Process manager '%s' retries a call".formatted(name), failure);
-                    delayed(OUTAGE_BACKOFF).execute(() -> attempt(call, result));
+                    var unusedRetry = after(OUTAGE_BACKOFF).thenRun(() -> attempt(call, result));
                   }
                 });
   }
@@ -164,11 +164,7 @@ final class NodeHost implements Host {
   }
 
   private CompletableFuture<?> after(Duration time) {
-    return CompletableFuture.runAsync(() -> {}, delayed(time));
-  }
-
-  private Executor delayed(Duration time) {
-    return CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS, executor());
+    return Stages.after(time, executor()).toCompletableFuture();
   }
 
   @Override

@@ -205,12 +205,13 @@ public final class DeadlineThread {
   /** Tells the runner of each slot to which any node adds. Completes when the feed ends. */
   private CompletableFuture<Done> followSlots(
       DeadlineRunner own, FeedOffset from, SharedKillSwitch feedEnd) {
-    return wheel
-        .store()
-        .subscribeAll(wheel.filter(), from)
-        .via(feedEnd.flow())
-        .runForeach(item -> own.grown(item.event().streamId(), item.event().version()), system)
-        .toCompletableFuture();
+    CompletionStage<Done> ended =
+        wheel
+            .store()
+            .subscribeAll(wheel.filter(), from)
+            .via(feedEnd.flow())
+            .runForeach(item -> own.grown(item.event().streamId(), item.event().version()), system);
+    return ended.whenCompleteAsync((done, failure) -> {}, host.executor()).toCompletableFuture();
   }
 
   /** Gives the runner one turn, a bounded part of its work. Sleeps briefly if it has found none. */
