@@ -562,7 +562,7 @@ final class Simulation {
   /**
    * Whatever the faults, a ping follows a chain that began a minute before it. A ping of the
    * chain's first millisecond precedes its end, if it has begun to wait before the first link is
-   * declared.
+   * declared. But the deadline always follows the chain, and takes the later pings with it.
    */
   private void checkChain(String trip) {
     List<Object> steps =
@@ -582,9 +582,12 @@ final class Simulation {
                     it instanceof WorkflowEvent.ProcessCommandQueued queued
                         && queued.target().isEmpty())
             .count();
+    long early = pingsOf(trip).stream().filter(at -> at == begun && delays.get(trip) >= 0).count();
+    if (steps.contains(new Noted("tick"))) {
+      violations.add("trip %s has ticked before the end of its chain".formatted(trip));
+    }
     if (before > pingsOf(trip).stream().filter(at -> at < begun + MINUTE).count()
-        || before
-            < Math.min(waitingEarly, pingsOf(trip).stream().filter(at -> at == begun).count())) {
+        || before < Math.min(waitingEarly, early)) {
       violations.add(
           "trip %s of %s has %s of the pings %s before the end of its chain"
               .formatted(trip, begun, before, pingsOf(trip)));
