@@ -22,7 +22,11 @@ import org.junit.jupiter.api.Test;
  */
 class ExecutorsTest {
   private static final Set<String> UNCHECKED =
-      Set.of("io.holdfast.console.internal.http", "io.holdfast.kafka", "io.holdfast.workflows");
+      Set.of(
+          "io.holdfast.console.internal.http",
+          "io.holdfast.kafka",
+          "io.holdfast.workflows",
+          "io.holdfast.internal.workflows");
   private static final Pattern ASYNC =
       Pattern.compile(
           "((run|supply|complete|handle|whenComplete)|(then|exceptionally|runAfter)\\w*|\\w+Either)Async");

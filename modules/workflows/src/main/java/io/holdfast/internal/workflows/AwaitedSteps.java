@@ -8,7 +8,6 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DeferredEvents;
-import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.common.Loop;
 import io.holdfast.internal.workflows.common.Reads;
@@ -22,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -99,7 +99,9 @@ record AwaitedSteps(
   }
 
   private CompletionStage<Boolean> trueAfter(long millis) {
-    return Stages.after(Duration.ofMillis(millis), host.executor()).thenApply(passed -> true);
+    return CompletableFuture.supplyAsync(
+        () -> true,
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, host.executor()));
   }
 
   /**

@@ -11,7 +11,6 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.common.StageFailures;
 import io.holdfast.internal.workflows.common.WarningSummary;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -148,7 +148,7 @@ final class NodeHost implements Host {
                     result.completeExceptionally(failure);
                   } else {
                     outages.warn("Process manager '%s' retries a call".formatted(name), failure);
-                    var unusedRetry = after(OUTAGE_BACKOFF).thenRun(() -> attempt(call, result));
+                    delayed(OUTAGE_BACKOFF).execute(() -> attempt(call, result));
                   }
                 });
   }
@@ -164,7 +164,11 @@ final class NodeHost implements Host {
   }
 
   private CompletableFuture<?> after(Duration time) {
-    return Stages.after(time, executor()).toCompletableFuture();
+    return CompletableFuture.runAsync(() -> {}, delayed(time));
+  }
+
+  private Executor delayed(Duration time) {
+    return CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS, executor());
   }
 
   @Override
