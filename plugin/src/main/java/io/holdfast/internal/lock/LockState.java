@@ -69,7 +69,7 @@ public record LockState(@Nullable UUID generation, @Nullable String holder, int 
   }
 
   /** Names the holder and the remedy. The store must be locked. */
-  String describe() {
+  public String describe() {
     return "is locked by `holdfast %s`. %s".formatted(holder, remedy(requireNonNull(holder)));
   }
 

@@ -185,7 +185,7 @@ public final class ExclusiveUse {
     return requests.has(table) ? requests.run(all) : List.of();
   }
 
-  LockState state() {
+  public LockState state() {
     return requests.readLock();
   }
 

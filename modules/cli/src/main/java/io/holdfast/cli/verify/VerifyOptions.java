@@ -4,7 +4,9 @@ package io.holdfast.cli.verify;
 import io.holdfast.cli.common.AtLeastOne;
 import io.holdfast.cli.common.GracefulEnd;
 import io.holdfast.cli.common.ScanOptions;
+import io.holdfast.cli.keyspace.ExclusiveUse;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.internal.lock.LockState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -64,16 +66,32 @@ public final class VerifyOptions {
 
   /** Checks a keyspace. If the process shuts down, the progress is stored first. */
   public Report verify(KeyspaceReader keyspace, Consumer<String> progress) {
+    Duration pause = pauseFor(keyspace, progress);
     Verification verification =
         new Verification(
             keyspace,
             new Verification.Settings(
                 scan.threads(),
                 scan.maxRowsPerSecond(),
-                Duration.ofMillis(pauseMillis),
+                pause,
                 filterBytes(),
                 Optional.ofNullable(checkpoint)),
             progress);
     return GracefulEnd.run(verification::stop, verification::run);
+  }
+
+  /**
+   * A half-done cut has findings all over the ring, and each range would wait for them. No node can
+   * write there, so waiting is of no use.
+   */
+  private Duration pauseFor(KeyspaceReader keyspace, Consumer<String> progress) {
+    LockState lock = ExclusiveUse.of(keyspace).state();
+    if (!lock.isCutting()) {
+      return Duration.ofMillis(pauseMillis);
+    }
+    progress.accept(
+        "Warning: the findings may be due to an unfinished restore. The keyspace %s."
+            .formatted(lock.describe()));
+    return Duration.ZERO;
   }
 }

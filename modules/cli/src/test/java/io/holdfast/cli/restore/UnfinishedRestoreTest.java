@@ -7,8 +7,10 @@ import io.holdfast.cli.Application;
 import io.holdfast.cli.Diary;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.ActorRef;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -171,6 +173,19 @@ class UnfinishedRestoreTest {
     tool.failingAt("Taking the later events out", returnToService);
     steps.run(ExitCode.FINE, returnToService);
     assertServes(3);
+  }
+
+  /** Each range of the ring that has a finding would cost the whole pause. */
+  @Test
+  void verifyAwaitsNoWritesInAHalfDoneCut() throws Exception {
+    backup.restoreWithout();
+    tool.failingAt("Removing the later events", returnToService);
+    String pause = Long.toString(Patience.WHOLE_JOB.toMillis());
+
+    Tool.Result verified =
+        Patience.get(CompletableFuture.supplyAsync(() -> tool.run("verify", "--pause", pause)));
+    assertThat(verified.out()).contains("Account");
+    assertThat(verified.err()).contains(NEXT_STEP + " --as-of " + backup.began());
   }
 
   @Test
