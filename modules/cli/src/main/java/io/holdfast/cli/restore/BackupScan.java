@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -88,7 +89,7 @@ final class BackupScan {
     logs.readTimes(runner);
     runner.run(logs.entries(this::checkEntries));
     LongStepBack longStep = new LongStepBack(reads, runner);
-    Set<String> managers = new HashSet<>();
+    Set<String> managers = new TreeSet<>();
     List<StreamCut> cuts = new ArrayList<>();
     for (StreamCut cut : CutRule.apply(readSuspects(), timeline.cut())) {
       Optional<String> manager = longStep.managerWithoutPosition(cut);
@@ -125,6 +126,7 @@ final class BackupScan {
         cuts,
         voids,
         unlisted,
+        managers,
         longStep.findOwedInputs(managers, byId),
         isKnownCommitLater(),
         losses,

@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.PassRunner;
+import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.feed.FeedFilter;
@@ -38,11 +39,23 @@ import java.util.function.IntConsumer;
  * after all events that it has ever passed. Of these, it must only get those again whose steps are
  * removed. Each step names its event as its cause, and these events are queued for a replay.
  *
+ * <p>This misses an event that was parked at the cut, and was replayed after its process had ended.
+ * Such a replay stores no step, and only the deleted part of the log has named the event. Guessing
+ * is not safe: other events without a step are older than their function, or their process is
+ * deleted. So the plan has a {@link #warning}.
+ *
  * <p>Methods block.
  */
 record LongStepBack(Reads reads, PassRunner runner) {
   /** An event that stays, although its step goes. */
   record OwedInput(String manager, String streamId, long version) {}
+
+  static String warning(String manager) {
+    return ("Warning: Process manager '%s' no longer knows which events were parked at that time. If one was replayed after"
+            + " its process had ended, the process will not get it again. To avoid that, load a backup that was taken"
+            + " less than a day after that time.")
+        .formatted(Printable.of(manager));
+  }
 
   /** The manager whose progress log this is, if the cut would leave a slice without a position. */
   Optional<String> managerWithoutPosition(StreamCut cut) {

@@ -10,6 +10,7 @@ import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.StatePolicy;
@@ -45,6 +46,8 @@ class GoingBackTest {
 
   record Paid() {}
 
+  record PaidInCash() {}
+
   record Rated() {}
 
   record Expired() {}
@@ -55,20 +58,29 @@ class GoingBackTest {
 
   private static final String LOG = "Expiry.progress|log";
   private static final List<String> OPEN = IntStream.range(0, 10).mapToObj(i -> "o" + i).toList();
-  private static final ProcessManager<Void, Void> EXPIRY =
+  private static final ProcessManager<Void, Void> CASH_ONLY =
       ProcessManager.named("Expiry")
           .sends(Mail.class)
           .on(
               "Order",
               Placed.class,
               (step, it) -> step.schedule(Duration.ofMillis(it.millisToPay()), new Expired()))
-          .on("Order", Paid.class, (step, it) -> step.end())
+          .on("Till", PaidInCash.class, (step, it) -> step.end())
           .onDeadline(
               Expired.class, (step, due) -> step.send("out", new Mail(step.processId())).end());
+  private static final ProcessManager<Void, Void> EXPIRY =
+      CASH_ONLY.on("Order", Paid.class, (step, it) -> step.end());
 
   /** The build of the third day. Its new function must not act on the past. */
   private static final ProcessManager<Void, Void> WITH_THANKS =
       EXPIRY.on("Order", Rated.class, (step, it) -> step.send("out", new Mail("thanks")));
+
+  /** Parks each payment at once, because its step has an invalid time. */
+  private static final ProcessManager<Void, Void> PARKING =
+      CASH_ONLY.on(
+          "Order",
+          Paid.class,
+          (step, it) -> step.schedule(Instant.parse("+20000-01-01T00:00:00Z"), new Expired()));
 
   private static final class Mailer implements StreamDecider<Mail, Integer, Mailed> {
     @Override
@@ -106,6 +118,7 @@ class GoingBackTest {
                     WorkflowEvent.class,
                     Placed.class,
                     Paid.class,
+                    PaidInCash.class,
                     Rated.class,
                     Expired.class,
                     Mail.class,
@@ -139,13 +152,16 @@ class GoingBackTest {
     }
   }
 
+  @BeforeEach
+  void createSteps(@TempDir Path folder) {
+    steps = new RestoreSteps(CASSANDRA.config(), tool, folder);
+  }
+
   /**
    * At the time of the mistake, the manager has not yet taken the order {@code late}. Order {@code
    * o0} is paid afterwards. Its deadline is overdue for the nodes, but not by the tool's clock.
    */
-  @BeforeEach
-  void loadABackupFromThreeDaysLater(@TempDir Path folder) throws Exception {
-    steps = new RestoreSteps(CASSANDRA.config(), tool, folder);
+  private void loadABackupFromThreeDaysLater() throws Exception {
     try (Shop shop = new Shop(EXPIRY)) {
       shop.append("rated", new Rated());
       shop.append("paid", new Placed(1));
@@ -167,14 +183,22 @@ class GoingBackTest {
       clock.advance(Duration.ofDays(1));
       get(subscription.resume());
       assertThat(shop.mailsWhenIdle()).hasSize(OPEN.size());
-      long firstDay = get(shop.store.getStreamVersion(LOG));
-      clock.advance(Duration.ofDays(2));
-      shop.append("third-day", new Placed(1));
-      await().until(() -> get(shop.store.getStreamInfo(LOG)).firstVersion() > firstDay);
+      forgetTheFirstDay(shop);
     }
+    takeABackup().restoreWithout();
+  }
+
+  private void forgetTheFirstDay(Shop shop) throws Exception {
+    long firstDay = get(shop.store.getStreamVersion(LOG));
+    clock.advance(Duration.ofDays(2));
+    shop.append("third-day", new Placed(1));
+    await().until(() -> get(shop.store.getStreamInfo(LOG)).firstVersion() > firstDay);
+  }
+
+  private LiveCopy takeABackup() {
     LiveCopy backup = new LiveCopy(CASSANDRA.session(), tool);
     backup.takeTables(table -> true);
-    backup.restoreWithout();
+    return backup;
   }
 
   private Tool.Result goBack() {
@@ -191,6 +215,7 @@ class GoingBackTest {
 
   @Test
   void theManagerRunsAndEachDeadlineFiresOnce() throws Exception {
+    loadABackupFromThreeDaysLater();
     String[] command = steps.returnToService("--as-of", mistake.toString());
     assertThat(tool.failingAt("Removing the later", command).err()).contains("crashed");
     Tool.Result result = goBack();
@@ -201,6 +226,7 @@ class GoingBackTest {
 
   @Test
   void anImportedPaymentComesBeforeItsOverdueDeadline() throws Exception {
+    loadABackupFromThreeDaysLater();
     goBack();
     Path file = steps.savedFiles().get(0);
     Files.write(
@@ -214,6 +240,7 @@ class GoingBackTest {
 
   @Test
   void aForcedResetForgetsNoDeadline() throws Exception {
+    loadABackupFromThreeDaysLater();
     goBack();
     forceReset();
 
@@ -222,6 +249,7 @@ class GoingBackTest {
 
   @Test
   void aForcedResetForgetsNoDeadlineWithoutAProgressLog() throws Exception {
+    loadABackupFromThreeDaysLater();
     goBack();
     try (Application node = Application.start(CASSANDRA.config(), tool.keyspace())) {
       get(node.store().deleteStream(LOG, ExpectedVersion.any()));
@@ -229,6 +257,53 @@ class GoingBackTest {
     forceReset();
 
     assertMailsAfterTheStart("late");
+  }
+
+  /** A second payment ends the process, so the replay of the parked one stores no step. */
+  @Test
+  void namesTheBackupThatStillKnowsAParkedPayment() throws Exception {
+    try (Shop shop = new Shop(PARKING)) {
+      shop.append("parked", new Placed(Duration.ofHours(1).toMillis()));
+      shop.append("parked", new Paid());
+      await().until(() -> !get(shop.workflows.subscription("Expiry").parked()).isEmpty());
+      assertThat(shop.mailsWhenIdle()).isEmpty();
+    }
+    mistake = LiveCopy.nextMillisecond();
+    clock.set(Instant.now());
+    try (Shop shop = new Shop(EXPIRY)) {
+      get(shop.store.streams("Till", PaidInCash.class).append("parked", new PaidInCash()));
+      assertThat(shop.mailsWhenIdle()).isEmpty();
+      get(shop.workflows.subscription("Expiry").replayParked());
+      assertThat(get(shop.workflows.subscription("Expiry").parked())).isEmpty();
+    }
+    LiveCopy sameDay = takeABackup();
+    try (Shop shop = new Shop(EXPIRY)) {
+      long started = get(shop.store.getStreamVersion(LOG));
+      shop.append("first-day", new Placed(Duration.ofDays(30).toMillis()));
+      awaitPositionAfter(shop, started);
+      forgetTheFirstDay(shop);
+    }
+
+    takeABackup().restoreWithout();
+    String warning = "Process manager 'Expiry' no longer knows which events were parked";
+    String plan = goBack().err();
+
+    sameDay.restoreWithout();
+    assertThat(goBack().err()).doesNotContain(warning);
+    try (Shop shop = new Shop(EXPIRY)) {
+      assertThat(shop.mailsWhenIdle()).isEmpty();
+    }
+    assertThat(plan).contains(warning, "less than a day after");
+  }
+
+  /** A node trims the log only when it saves its second position. */
+  private static void awaitPositionAfter(Shop shop, long version) {
+    ReadStreamOptions later = ReadStreamOptions.all().fromVersion(version + 1);
+    await()
+        .until(
+            () ->
+                get(shop.store.readStream(LOG, later)).events().stream()
+                    .anyMatch(it -> it.metadata().entries().containsKey("slices")));
   }
 
   private void forceReset() {
