@@ -146,6 +146,10 @@ final class Simulation {
   private final Set<String> failedTrips = new HashSet<>();
   private final Map<String, Long> begunAt = new TreeMap<>();
   private final Map<String, Long> delays = new HashMap<>();
+
+  /** By trip, the time since its begin in which a call of the store was in flight. */
+  private final Map<String, Long> millisInCalls = new HashMap<>();
+
   private final Map<String, List<Long>> pingTimes = new HashMap<>();
   private final Set<String> deleted = new HashSet<>();
   private final List<String> violations = new ArrayList<>();
@@ -249,7 +253,7 @@ final class Simulation {
       await(
           Doors.on(store, command -> {}).handle("lockable", new Doors.Lock(random.nextBoolean())));
     } else if (choice < 7) {
-      clock.advance(Duration.ofMillis(span()));
+      passTime(span());
     } else if (choice < 8 && hasSkew) {
       node.skewMillis = random.nextBoolean() ? 0 : span() * (random.nextBoolean() ? 1 : -1);
       maxSkewMillis = Math.max(maxSkewMillis, node.skewMillis);
@@ -259,6 +263,13 @@ final class Simulation {
       firing.remove(random.nextInt(firing.size())).run();
     } else if (!node.isBusy) {
       node.step();
+    }
+  }
+
+  private void passTime(long millis) {
+    clock.advance(Duration.ofMillis(millis));
+    if (frozen > 0) {
+      begunAt.keySet().forEach(trip -> millisInCalls.merge(trip, millis, Long::sum));
     }
   }
 
@@ -560,9 +571,10 @@ final class Simulation {
   }
 
   /**
-   * Whatever the faults, a ping follows a chain that began a minute before it. A ping of the
-   * chain's first millisecond precedes its end, if it has begun to wait before the first link is
-   * declared. But the deadline always follows the chain, and takes the later pings with it.
+   * Whatever the faults, a ping follows a chain that began a minute before it, not counting the
+   * time inside calls, which may just be slow. A ping of the chain's first millisecond precedes its
+   * end, if it has begun to wait before the first link is declared. But the deadline always follows
+   * the chain, and takes the later pings with it.
    */
   private void checkChain(String trip) {
     List<Object> steps =
@@ -586,7 +598,8 @@ final class Simulation {
     if (steps.contains(new Noted("tick"))) {
       violations.add("trip %s has ticked before the end of its chain".formatted(trip));
     }
-    if (before > pingsOf(trip).stream().filter(at -> at < begun + MINUTE).count()
+    long latestEnd = begun + MINUTE + millisInCalls.getOrDefault(trip, 0L);
+    if (before > pingsOf(trip).stream().filter(at -> at < latestEnd).count()
         || before < Math.min(waitingEarly, early)) {
       violations.add(
           "trip %s of %s has %s of the pings %s before the end of its chain"

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -96,8 +98,19 @@ class RunningProcessesTest extends WorkflowsFixture {
 
   /** A ring is an order, and a knock cancels it. */
   private ProcessManager<Void, Void> orders() {
+    return orders(/* onArrival= */ () -> {});
+  }
+
+  private ProcessManager<Void, Void> orders(Runnable onArrival) {
     return onRing((step, rang) -> visit(step, "reserve"))
-        .on(name, Knocked.class, (step, knock) -> visit(step, "release").end())
+        .on(
+            name,
+            Knocked.class,
+            knock -> {
+              onArrival.run();
+              return knock.house();
+            },
+            (step, knock) -> visit(step, "release").end())
         .onAccepted(
             Visit.class,
             (step, it) ->
@@ -127,6 +140,43 @@ class RunningProcessesTest extends WorkflowsFixture {
     assertThat(ids)
         .map(this::visitors)
         .allMatch(it -> it.contains("release") && !it.contains("ship"));
+  }
+
+  /** Another event of the order waits for the slow command, and holds the subscription up. */
+  @ParameterizedTest
+  @CsvSource({"3, false", "3, true", "11, false", "25, true"})
+  void aCancellationDuringASlowCommandStopsTheChain(int seconds, boolean followsOtherEvent) {
+    AtomicBoolean hasArrived = new AtomicBoolean();
+    Workflows workflows =
+        running(
+            orders(() -> hasArrived.set(true))
+                .on(
+                    name + "x",
+                    Knocked.class,
+                    other -> {
+                      hasArrived.set(true);
+                      return other.house();
+                    },
+                    (step, other) -> step));
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    beforeDecision =
+        command -> {
+          if (isFirst.getAndSet(false)) {
+            skip(Duration.ofSeconds(seconds - 1));
+            if (followsOtherEvent) {
+              get(store.streams(name + "x", Signal.class).append("1", new Knocked("1")));
+              await().untilTrue(hasArrived);
+            }
+            knock("1");
+            skip(Duration.ofSeconds(1));
+            await().untilTrue(hasArrived);
+          }
+        };
+
+    ring("1", "order");
+
+    idle(workflows);
+    assertThat(visitors("1")).contains("release").doesNotContain("ship");
   }
 
   @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.workflows;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -8,6 +9,7 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.FeedBatchHandler;
 import io.holdfast.internal.workflows.common.Host;
+import io.holdfast.internal.workflows.common.Loop;
 import io.holdfast.internal.workflows.common.StageFailures;
 import io.holdfast.internal.workflows.intake.Inputs;
 import io.holdfast.internal.workflows.progress.FormerMarks;
@@ -24,11 +26,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The handler of the durable subscription that drives one {@link ProcessManager}. Thread-safe. It
@@ -63,7 +64,12 @@ public record Dispatch(Engine engine, TimingWheel wheel, Host host) implements F
     private final TimingWheel wheel;
     private final Host host;
     private final FormerMarks.Marks marks;
-    private final Queue<DeadlineQueued> chores = new ConcurrentLinkedQueue<>();
+
+    /** By process, the chore for a request whose commands are not sent yet. */
+    private final Map<String, DeadlineQueued> chores = new ConcurrentHashMap<>();
+
+    /** These processes first get their events of this batch, which may stop a chain. */
+    private final Set<String> afterInputs = ConcurrentHashMap.newKeySet();
 
     /** By process stream, the version of the last event that asks for commands to be sent. */
     private final Map<String, Long> lastRequests = new HashMap<>();
@@ -97,7 +103,9 @@ public record Dispatch(Engine engine, TimingWheel wheel, Host host) implements F
           StageFailures.caught(
               () -> offer(current).thenCompose(inputs -> handleEach(current, inputs)));
       return CompletableFuture.allOf(
-          added, handled, handled.handle((done, failure) -> chores).thenCompose(this::add));
+          added,
+          handled,
+          handled.handle((done, failure) -> chores.values()).thenCompose(this::add));
     }
 
     private CompletableFuture<Void> add(Collection<DeadlineQueued> entries) {
@@ -120,7 +128,8 @@ public record Dispatch(Engine engine, TimingWheel wheel, Host host) implements F
       try {
         return FeedBatchHandler.parallel(item -> orPark(handleOne(item.event(), inputs)))
             .handle(events)
-            .thenCompose(done -> host.throughOutages(inputs::finish));
+            .thenCompose(done -> host.throughOutages(inputs::finish))
+            .thenCompose(done -> orPark(Loop.together(afterInputs, this::sendBriefly)));
       } catch (Exception e) {
         return failedFuture(e);
       }
@@ -144,22 +153,32 @@ public record Dispatch(Engine engine, TimingWheel wheel, Host host) implements F
           isMemo
               ? host.throughOutages(() -> engine.outbox.sendFor(owner.get(), event.version()))
               : completedFuture(event);
-      return isLast ? sent.thenCompose(done -> sendBriefly(owner.get(), event)) : sent;
+      return isLast ? sent.thenCompose(done -> request(owner.get(), event, inputs)) : sent;
     }
 
-    private CompletionStage<Void> sendBriefly(String processId, StreamDomainEvent<?> request) {
+    private CompletionStage<?> request(
+        String processId, StreamDomainEvent<?> envelope, Inputs.Batch inputs) {
+      chores.put(processId, TimingWheel.chore(envelope));
+      return inputs.concerns(processId)
+          ? completedFuture(afterInputs.add(processId))
+          : sendBriefly(processId);
+    }
+
+    private CompletionStage<?> sendBriefly(String processId) {
+      long version = requireNonNull(chores.get(processId)).version();
       CompletableFuture<Boolean> timeIsUp = host.sendingTime().thenApply(over -> false);
       return engine
           .queues
-          .sendCommands(processId, /* horizonMillis= */ Long.MIN_VALUE, () -> !timeIsUp.isDone())
+          .sendCommands(
+              processId, version, /* horizonMillis= */ Long.MIN_VALUE, () -> !timeIsUp.isDone())
           .exceptionallyCompose(
               failure ->
                   StageFailures.isOutage(failure) ? completedFuture(false) : failedFuture(failure))
-          .acceptEither(
-              timeIsUp,
-              areSent -> {
-                if (!areSent) {
-                  chores.add(TimingWheel.chore(request));
+          .applyToEither(timeIsUp, areSent -> areSent)
+          .whenComplete(
+              (areSent, failure) -> {
+                if (failure != null || areSent) { // The subscription retries after a failure.
+                  chores.remove(processId);
                 }
               });
     }

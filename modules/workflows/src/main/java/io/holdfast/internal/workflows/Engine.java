@@ -28,6 +28,7 @@ import io.holdfast.internal.workflows.timers.Firings;
 import io.holdfast.internal.workflows.timers.Retention;
 import io.holdfast.internal.workflows.timers.TimingWheel;
 import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
+import io.holdfast.workflows.WorkflowEvent.ProcessCommandQueued;
 import io.holdfast.workflows.WorkflowEvent.ProcessDeadlineSet;
 import io.holdfast.workflows.WorkflowEvent.ProcessEnded;
 import java.time.InstantSource;
@@ -73,7 +74,7 @@ public final class Engine {
     this.refusals = new Refusals(definition, processes, store, targets);
     CommandDelivery delivery = new CommandDelivery(definition, processes, targets, refusals, clock);
     this.log = new ProgressLog(definition.storedName(), store);
-    Discards discards = new Discards(host, start, log, wheel, this::deadlineIn);
+    Discards discards = new Discards(host, start, log, wheel, this::entryFor);
     this.copies = new InputCopies(routing, host.executor());
     WaitingInputs waiting = new WaitingInputs(routing, processes, copies, new VirtualTime(clock));
     this.outbox = new Outbox(processes, delivery, start, discards, waiting, host, worked);
@@ -105,6 +106,13 @@ public final class Engine {
                 .map(id -> new DeadlineQueued(id, event.version(), due, due, /* failures= */ 0)));
   }
 
+  /** The same, or the chore that sends a command, for an event that the subscription may miss. */
+  public Optional<DeadlineQueued> entryFor(StreamDomainEvent<?> event) {
+    return event.payload() instanceof ProcessCommandQueued
+        ? Optional.of(TimingWheel.chore(event))
+        : deadlineIn(event);
+  }
+
   /** Carries out the entries of a wheel. */
   public Firings.Target targetOf(TimingWheel wheel) {
     return new Firings.Target() {
@@ -123,7 +131,9 @@ public final class Engine {
               .map(
                   id ->
                       host.<Boolean>throughOutages(
-                          () -> queues.sendCommands(id, horizonMillis, host::firesDeadlines)))
+                          () ->
+                              queues.sendCommands(
+                                  id, entry.version(), horizonMillis, host::firesDeadlines)))
               .orElse(completedFuture(true));
         }
         return queues

@@ -41,6 +41,9 @@ public final class Inputs {
   public interface Batch {
     CompletionStage<?> take(StreamDomainEvent<?> event);
 
+    /** Whether one of the events goes to a process. */
+    boolean concerns(String processId);
+
     /** Must succeed before the events count as handled. */
     CompletionStage<?> finish();
   }
@@ -110,6 +113,11 @@ public final class Inputs {
                   it, processOf.apply(it), () -> runFrom(id, routed, fresh), marks, shared);
             }
             return processes.confirm(it.processId());
+          }
+
+          @Override
+          public boolean concerns(String processId) {
+            return seen.containsKey(processId);
           }
 
           @Override

@@ -17,9 +17,10 @@ import java.util.function.Function;
  * wrong clock loses no work. Thread-safe.
  *
  * <p>A message is <em>ready</em> when it is due, and the one before it has its answer. It then
- * waits for the manager, and is sent. Both spans count as they are, unless they are so long that
- * they must contain an outage. So virtual time is real time until the first outage, and then runs
- * behind it by a <em>lag</em>. The lag ends when the process has nothing to do.
+ * waits for the manager, and is sent. The sending that succeeds counts in full, because a target
+ * may be slow. The wait counts unless the manager was down or behind. So virtual time is real time
+ * until the first outage, and then runs behind it by a <em>lag</em>. The lag ends when the process
+ * has nothing to do.
  *
  * <p>For example, an order comes at 12:00 and its cancellation at 12:05, while the manager is down.
  * At 13:00, the manager sends <i>reserve</i>, and <i>charge</i> follows from the answer. That
@@ -38,10 +39,7 @@ public final class VirtualTime {
   /** A deadline that is later counts as overdue, too. */
   private static final long MAX_WAIT_MILLIS = 1_000;
 
-  /** A target may be slow. A call that takes longer has met an outage, or a jump of the clock. */
-  private static final long MAX_SENDING_MILLIS = 10_000;
-
-  /** Stands for a span with an outage: about the time that an event takes through the feed. */
+  /** Stands for a wait with an outage: about the time that an event takes through the feed. */
   private static final long USUAL_MILLIS = 100;
 
   /** The start of a delivery. */
@@ -52,8 +50,7 @@ public final class VirtualTime {
     }
 
     private Moment endingAt(long endMillis) {
-      return new Moment(
-          endMillis, realMillis - lagMillis + counted(endMillis - realMillis, MAX_SENDING_MILLIS));
+      return new Moment(endMillis, Math.max(realMillis, endMillis) - lagMillis);
     }
   }
 
@@ -85,8 +82,8 @@ public final class VirtualTime {
     this.clock = clock;
   }
 
-  private static long counted(long spanMillis, long maxMillis) {
-    return spanMillis > maxMillis ? USUAL_MILLIS : Math.max(0, spanMillis);
+  private static long counted(long waitMillis) {
+    return waitMillis > MAX_WAIT_MILLIS ? USUAL_MILLIS : Math.max(0, waitMillis);
   }
 
   /**
@@ -112,7 +109,7 @@ public final class VirtualTime {
     Moment ready =
         due.latest(message.lastAnswer().map(Moment::of).orElse(due))
             .latest(lastAnswers.getOrDefault(message.processId(), due));
-    long virtualNow = ready.virtualMillis() + counted(now - ready.realMillis(), MAX_WAIT_MILLIS);
+    long virtualNow = ready.virtualMillis() + counted(now - ready.realMillis());
     return message.withStart(new Start(now, Math.max(0, now - virtualNow)));
   }
 

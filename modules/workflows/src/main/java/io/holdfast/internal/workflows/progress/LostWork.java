@@ -21,7 +21,6 @@ import io.holdfast.internal.workflows.process.StoredMessage;
 import io.holdfast.internal.workflows.sending.Outbox;
 import io.holdfast.internal.workflows.timers.TimingWheel;
 import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
-import io.holdfast.workflows.WorkflowEvent.ProcessCommandQueued;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -29,7 +28,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -140,7 +138,7 @@ final class LostWork {
           Host.Visitor collect =
               (stream, version, event) -> {
                 event
-                    .filter(it -> entryFor(it).isPresent() && !marks.hasFiredUnseen(it))
+                    .filter(it -> engine.entryFor(it).isPresent() && !marks.hasFiredUnseen(it))
                     .ifPresent(page::add);
                 return page.size() < PAGE;
               };
@@ -149,12 +147,6 @@ final class LostWork {
               .thenApply(done -> page.size() >= PAGE);
         };
     return Loop.whileTrue(() -> unlessStopped(wakePage));
-  }
-
-  private Optional<DeadlineQueued> entryFor(StreamDomainEvent<?> event) {
-    return event.payload() instanceof ProcessCommandQueued
-        ? Optional.of(TimingWheel.chore(event))
-        : engine.deadlineIn(event);
   }
 
   private CompletionStage<Void> wake(List<StreamDomainEvent<?>> events, FormerMarks.Marks marks) {
@@ -173,7 +165,7 @@ final class LostWork {
                   .thenAccept(
                       isOpen -> {
                         if (isOpen) {
-                          entries.add(entryFor(event).orElseThrow());
+                          entries.add(engine.entryFor(event).orElseThrow());
                         }
                         if (isOpen
                             && Outbox.isSentBySubscription(

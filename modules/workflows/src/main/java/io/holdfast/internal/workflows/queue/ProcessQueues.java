@@ -58,9 +58,12 @@ public final class ProcessQueues {
     this.byProcess = new Lanes(1, executor);
   }
 
-  /** Runs the queue until the untimed commands that it has now are answered. */
+  /**
+   * Runs the queue until the untimed commands up to a version are answered. A later command waits
+   * for its own turn in the feed, so it does not overtake the events that were stored before it.
+   */
   public CompletionStage<Boolean> sendCommands(
-      String id, long horizonMillis, BooleanSupplier goesOn) {
+      String id, long upToVersion, long horizonMillis, BooleanSupplier goesOn) {
     return inTurn(
         id,
         goesOn,
@@ -68,7 +71,7 @@ public final class ProcessQueues {
             state.commands().isEmpty()
                 ? outbox.confirm(id)
                 : new QueueRun(parts, id, state, Optional.empty(), horizonMillis, goesOn)
-                    .toItsEnd(Long.MIN_VALUE));
+                    .sendUpTo(upToVersion));
   }
 
   /**

@@ -81,6 +81,7 @@ final class QueueRun {
   private ProcessState<?> state;
   private boolean isDone;
   private long reachedMillis = Long.MIN_VALUE;
+  private long lastVersionToSend = Long.MAX_VALUE;
   private int rounds;
   private int refusedRounds;
 
@@ -107,6 +108,12 @@ final class QueueRun {
    */
   CompletionStage<Boolean> toItsEnd(long failedAfterMillis) {
     return repeat(this::step, failedAfterMillis).thenApply(end -> isDone);
+  }
+
+  /** A turn without a goal. Its last round leaves out the commands after a version. */
+  CompletionStage<Boolean> sendUpTo(long version) {
+    lastVersionToSend = version;
+    return toItsEnd(Long.MIN_VALUE);
   }
 
   /**
@@ -186,9 +193,18 @@ final class QueueRun {
             open -> {
               List<Outbox.Open> ready = readyAmong(open);
               return goal.isEmpty() && inputs.isEmpty() && ready.size() == open.size()
-                  ? outbox.send(ready, goesOn).thenApply(this::end)
+                  ? sendLastRound(ready).thenApply(this::end)
                   : advance(ready);
             });
+  }
+
+  private CompletionStage<Boolean> sendLastRound(List<Outbox.Open> ready) {
+    List<Outbox.Open> round =
+        ready.stream()
+            .filter(it -> it.command().envelope().version() <= lastVersionToSend)
+            .toList();
+    // The others must reach the feed, even if their writer has crashed.
+    return round.isEmpty() ? outbox.confirm(id) : outbox.send(round, goesOn);
   }
 
   /** After it has tried a command, the next step finds its answer or its memo. */

@@ -31,19 +31,20 @@ public record Discards(
     FormerMarks start,
     ProgressLog log,
     TimingWheel wheel,
-    Function<StreamDomainEvent<?>, Optional<DeadlineQueued>> deadlineIn) {
+    Function<StreamDomainEvent<?>, Optional<DeadlineQueued>> entryFor) {
   /**
    * The process's later events were parked behind the command, and may be discarded with it. So the
-   * subscription may never add their entries to the wheel. A second entry does no harm.
+   * subscription may never send their commands, or add their deadlines to the wheel. A second entry
+   * does no harm.
    */
-  CompletionStage<Void> addDeadlinesBehind(StoredMessage command, long memo) {
+  CompletionStage<Void> addEntriesBehind(StoredMessage command, long memo) {
     return Reads.eachPage(
         wheel.store(),
         command.envelope().streamId(),
-        ReadStreamOptions.all().fromVersion(memo),
+        ReadStreamOptions.all().fromVersion(memo + 1),
         page ->
             wheel
-                .add(page.events().stream().map(deadlineIn).flatMap(Optional::stream).toList())
+                .add(page.events().stream().map(entryFor).flatMap(Optional::stream).toList())
                 .thenApply(added -> true));
   }
 

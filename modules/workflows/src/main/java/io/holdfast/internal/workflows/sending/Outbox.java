@@ -180,7 +180,7 @@ public final class Outbox {
 
   private CompletionStage<Boolean> answerDiscarded(Open open) {
     return discards
-        .addDeadlinesBehind(open.command(), open.memo())
+        .addEntriesBehind(open.command(), open.memo())
         .thenCompose(added -> times.measure(open.command(), it -> answerAsMeant(it, open.memo())));
   }
 
