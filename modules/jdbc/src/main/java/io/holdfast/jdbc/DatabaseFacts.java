@@ -6,6 +6,7 @@ import io.holdfast.internal.subscription.handler.LedgerStore.Host;
 import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,17 @@ final class DatabaseFacts {
 
   void attach(Host subscription) {
     host = subscription;
+  }
+
+  /** This node's address; empty before the subscription has started. */
+  String node() {
+    Host subscription = host;
+    return subscription == null ? "" : subscription.node();
+  }
+
+  Set<String> failedOverNodes() {
+    Host subscription = host;
+    return subscription == null ? Set.of() : subscription.failedOverNodes();
   }
 
   boolean isClosed() {

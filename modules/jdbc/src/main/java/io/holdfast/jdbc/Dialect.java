@@ -125,6 +125,9 @@ class Dialect {
     return List.of();
   }
 
+  /** Ends the open transactions of a read model on another node, if the database allows that. */
+  void endTransactionsOf(String name, String node) throws SQLException {}
+
   /**
    * Ends the transaction from another thread, also if a framework runs a statement in it.
    *

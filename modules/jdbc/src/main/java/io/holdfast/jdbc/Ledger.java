@@ -110,6 +110,13 @@ record Ledger(Dialect dialect, String name) {
     return dialect.confrontHolders(name, limits);
   }
 
+  /** Frees the locks of unreachable nodes, without waiting until their sessions count as idle. */
+  void endTransactionsOfFailedOverNodes() throws SQLException {
+    for (String node : dialect.facts.failedOverNodes()) {
+      dialect.endTransactionsOf(name, node);
+    }
+  }
+
   /** A missing row is not locked, but only one transaction can insert it. */
   Optional<String> lockOffset(int instance) throws SQLException {
     List<String> found = new ArrayList<>();

@@ -121,6 +121,7 @@ final class LedgerTransactions implements LedgerStore {
     CompletableFuture<Contents> found = new CompletableFuture<>();
     database.write(
         transaction -> {
+          transaction.ledger().endTransactionsOfFailedOverNodes();
           transaction.ledger().lockOffset(instance); // Waits for a rebuild in flight.
           found.complete(offsetMemory.check(transaction.ledger()::contents));
           new RestoreEvidence(transaction.ledger()).storeStamp();

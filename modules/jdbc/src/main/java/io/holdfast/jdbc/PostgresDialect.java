@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.jdbc.RestoreRule.Tables;
 import java.sql.Connection;
@@ -9,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import javax.sql.DataSource;
 
 /**
@@ -18,8 +21,9 @@ import javax.sql.DataSource;
  * outlast the transaction.
  *
  * <p>PostgreSQL's own timeout for idle transactions misses a node that freezes in the middle of a
- * batch of statements. So the node that waits for an offset ends an idle holder. With the default
- * {@link WaitLimits}:
+ * batch of statements. So a node that takes an instance over ends the transactions of the nodes
+ * whose streams have failed over, with {@link #endTransactionsOf}. Without a failover, it ends an
+ * idle holder of its offset. With the default {@link WaitLimits}:
  *
  * <ol>
  *   <li>Node A locks an offset, and freezes. Node B takes its work over.
@@ -42,13 +46,15 @@ final class PostgresDialect extends Dialect {
 
   /**
    * Takes a shared advisory lock, by which {@link #HOLDERS} knows the transactions of this read
-   * model. The lock also shows a first transaction, whose offset nobody else can see yet.
+   * model. The lock also shows a first transaction, whose offset nobody else can see yet. A second
+   * one names the read model together with the node, for {@link #END_TRANSACTIONS}.
    */
   private static final String BEGIN =
       """
       SELECT %s, set_config('lock_timeout', ?, true),
         pg_try_advisory_xact_lock_shared(to_regclass('holdfast_offsets')::oid::int, ?),
-        current_setting('default_transaction_isolation') = 'serializable'"""
+        current_setting('default_transaction_isolation') = 'serializable',
+        pg_try_advisory_xact_lock_shared(to_regclass('holdfast_offsets')::oid::int, ?)"""
           .formatted(PID_AND_START.formatted("pg_backend_pid()", "now()"));
 
   // Columns of the answer to BEGIN.
@@ -134,6 +140,14 @@ final class PostgresDialect extends Dialect {
         AND (pid IN (TABLE ours) OR backend_xid IN (SELECT xmax FROM holdfast_offsets WHERE read_model = ?))
         AND (xact_start IS NULL OR clock_timestamp() - xact_start > ? * interval '1 ms')""";
 
+  /** Ends this user's other sessions that have the second advisory lock of {@link #BEGIN}. */
+  private static final String END_TRANSACTIONS =
+      """
+      SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)
+      WHERE locktype = 'advisory' AND objsubid = 2
+        AND classid = to_regclass('holdfast_offsets') AND objid = ?::oid
+        AND datname = current_database() AND usename = session_user AND pid <> pg_backend_pid()""";
+
   /** PostgreSQL itself looks for each deadlock only after a second. */
   private static final int DEADLOCK_MILLIS = 200;
 
@@ -168,7 +182,8 @@ final class PostgresDialect extends Dialect {
     findSchema(SCHEMA, /* quote= */ "\""); // Records it in the facts, unless they have it.
     pipeline.queryLater(
         BEGIN,
-        List.of(WaitLimits.millis(limits.lock()) + "ms", name.hashCode()),
+        List.of(
+            WaitLimits.millis(limits.lock()) + "ms", name.hashCode(), lockKey(name, facts.node())),
         row -> {
           identity = row.getString(IDENTITY_COLUMN);
           facts.isSerializable = row.getBoolean(IS_SERIALIZABLE_COLUMN);
@@ -260,6 +275,16 @@ final class PostgresDialect extends Dialect {
         WaitLimits.millis(limits.idle()),
         name,
         WaitLimits.millis(limits.lock()));
+  }
+
+  @Override
+  void endTransactionsOf(String name, String node) throws SQLException {
+    column(END_TRANSACTIONS, lockKey(name, node));
+  }
+
+  /** {@code String.hashCode} would give similar addresses the same key. */
+  private static int lockKey(String name, String node) {
+    return UUID.nameUUIDFromBytes((name + " " + node).getBytes(UTF_8)).hashCode();
   }
 
   /** The server does not notice a closed connection while it runs a statement. */

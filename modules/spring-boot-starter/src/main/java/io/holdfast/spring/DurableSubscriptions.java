@@ -67,6 +67,9 @@ public final class DurableSubscriptions {
       if (bean.skipsEarlierErasures()) {
         subscription.skipEarlierErasures();
       }
+      if (bean.allowsQuickTakeover()) {
+        subscription.allowQuickTakeover();
+      }
       if (!names.add(name)) {
         throw new IllegalStateException(
             "two beans are the subscription '%s', one of them a %s: give each a name of its own"

@@ -86,6 +86,15 @@ public interface EventSubscription extends FeedEventHandler {
   }
 
   /**
+   * Whether an instance moves within seconds if its node is unreachable; by default false. The
+   * handler may then run on two nodes at once; see {@link
+   * io.holdfast.eventstore.subscription.DurableSubscriptionBuilder#allowQuickTakeover}.
+   */
+  default boolean allowsQuickTakeover() {
+    return false;
+  }
+
+  /**
    * How many events a crash may repeat; by default {@code holdfast.subscription.checkpoint-events}.
    * See {@link io.holdfast.eventstore.subscription.DurableSubscriptionBuilder#checkpointEvents}.
    */

@@ -46,6 +46,7 @@ public final class DurableSubscriptionBuilder {
   private Optional<DeferredEvents> deferredEvents = Optional.empty();
   private Optional<Integer> checkpointEvents = Optional.empty();
   private boolean refusesSkipping;
+  private boolean allowsQuickTakeover;
   private boolean erasesInTransactions;
   private boolean skipsEarlierErasures;
 
@@ -114,6 +115,23 @@ public final class DurableSubscriptionBuilder {
    */
   public DurableSubscriptionBuilder refuseSkipping() {
     refusesSkipping = true;
+    return this;
+  }
+
+  /**
+   * Moves the instances of an unreachable node to other nodes within seconds, as soon as its
+   * streams fail over. Otherwise they wait until the cluster has removed that node.
+   *
+   * <p><b>The node may only have paused. The handler may then run on two nodes at once, and get
+   * events again after later ones of the same stream.</b> So use this only if such a repeat does no
+   * harm. A handler with transactions needs no such call: its offset lets only one node commit, so
+   * it always moves quickly. With the deprecated start, that needs {@link
+   * TransactionalFeedHandler#allowsOffsetsInReplays}.
+   *
+   * <p>It has no effect with {@code holdfast.event-store.failover = off}.
+   */
+  public DurableSubscriptionBuilder allowQuickTakeover() {
+    allowsQuickTakeover = true;
     return this;
   }
 
@@ -424,6 +442,11 @@ public final class DurableSubscriptionBuilder {
     HandlerCalls calls = new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout);
     EventHandling configured = handling.withErasures(erasures).with(chosen, calls);
     FeedFilter named = QueryTypes.ofSubscription(name, filter, store, handling.payloadType());
+    boolean isFenced =
+        handling
+            .transactional()
+            .filter(DurableSubscriptionBuilder::guardsOffsetInReplays)
+            .isPresent();
     EventConsumer consumer =
         new EventConsumer(
             name,
@@ -432,6 +455,7 @@ public final class DurableSubscriptionBuilder {
             configured,
             store,
             refusesSkipping,
+            allowsQuickTakeover || isFenced,
             positionLog,
             deferredEvents,
             checkpointEvents);

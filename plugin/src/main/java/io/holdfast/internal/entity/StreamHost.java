@@ -8,6 +8,7 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.attempt.Doubts;
 import io.holdfast.internal.attempt.OpenTerms;
+import io.holdfast.internal.failover.FailedOverMembers;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.failover.Handoffs;
 import io.holdfast.internal.fitness.Agreement;
@@ -118,7 +119,8 @@ public final class StreamHost {
     this.clock = clock;
     StreamReader reader = new StreamReader(system, settings.store());
     ActorRef journal = PluginActors.journal(system.classicSystem(), settings.journal());
-    this.failover = new Failover(system, settings.failover());
+    this.failover =
+        new Failover(system, settings.failover(), FailedOverMembers.of(system, settings.store()));
     this.agreement = ShardedStreams.agreement(system, settings);
     agreement.apply(failover.placement());
     StreamEntity.Environment environment = environment(journal, reader);

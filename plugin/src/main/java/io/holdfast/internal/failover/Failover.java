@@ -37,6 +37,7 @@ public final class Failover {
   final String guardian;
 
   final ExtendedActorSystem system;
+  final FailedOverMembers failedOver;
   private final LocalStreams local = new LocalStreams();
   private final OpenRequests requests = new OpenRequests();
 
@@ -47,7 +48,8 @@ public final class Failover {
   private volatile ActorRef failoverActor;
   private volatile ActorRef standIns;
 
-  public Failover(ActorSystem<?> system, FailoverSettings settings) {
+  public Failover(ActorSystem<?> system, FailoverSettings settings, FailedOverMembers failedOver) {
+    this.failedOver = failedOver;
     this.system = (ExtendedActorSystem) system.classicSystem();
     this.settings = settings;
     Config sharding = system.settings().config().getConfig("pekko.cluster.sharding");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.failover;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.holdfast.eventstore.protocol.StreamsFailedOver;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.failover.FailoverMessage.Ask;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -79,6 +82,9 @@ final class FailoverActor extends AbstractActorWithTimers {
 
   /** The suspects whose streams have had stand-ins. */
   private final Set<String> failedOver = new HashSet<>();
+
+  /** The suspects that have stand-ins now, as {@link FailedOverMembers} shows them. */
+  private Set<String> takenOver = Set.of();
 
   private @Nullable CompletableFuture<Void> connecting;
   private boolean hasSeenLoss; // Whether this node has ever made its shards unconfirmed.
@@ -280,6 +286,7 @@ final class FailoverActor extends AbstractActorWithTimers {
 
   private void updateRoutes() {
     RoutingRule.Decision decision = isFailingOver() ? rule.decide(view()) : All.SHARDING;
+    showFailedOver(decision); // Subscriptions look at it when setRoutes announces a failover.
     setRoutes(decision);
     // On the losing side of a partition, this node must not take streams back from stand-ins.
     boolean isNewlyCutOff = localStreams.setCutOff(decision == All.CUT_OFF);
@@ -288,6 +295,12 @@ final class FailoverActor extends AbstractActorWithTimers {
       LOG.warn("This node cannot reach {}: it serves its streams until they take them", suspects);
     }
     retryRerouted();
+  }
+
+  private void showFailedOver(RoutingRule.Decision decision) {
+    Optional<Set<String>> ids = rule.failedOver(view(), decision, takenOver);
+    takenOver = ids.orElse(Set.of());
+    failover.failedOver.set(ids.map(all -> all.stream().map(Node::addressOf).collect(toSet())));
   }
 
   private void setRoutes(RoutingRule.Decision decision) {

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -74,8 +75,7 @@ record RoutingRule(Resolver resolver, String role) {
   }
 
   Decision decide(View view) {
-    // A host of an earlier release would take its streams back, and not recognize late attempts.
-    if (view.members().stream().anyMatch(node -> isHost(node) && !isPeer(view, node))) {
+    if (hasHostWithoutFailover(view)) {
       return All.SHARDING;
     }
     if (view.suspects().isEmpty()) {
@@ -90,6 +90,30 @@ record RoutingRule(Resolver resolver, String role) {
       return byReports(view);
     }
     return resolver.keeps(view.members(), view.suspects()) ? All.CUT_OFF : All.SHARDING;
+  }
+
+  /**
+   * The suspects whose work this node may take over after a decision; no set if the cluster cannot
+   * fail over.
+   *
+   * @param before the result of the last call. It stands while reports are missing
+   */
+  Optional<Set<String>> failedOver(View view, Decision decision, Set<String> before) {
+    if (hasHostWithoutFailover(view) || resolver.strategy() == Resolver.Strategy.NONE) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        view.suspects().stream()
+            .filter(
+                id ->
+                    decision instanceof Divert
+                        || (decision == All.UNDECIDED && before.contains(id)))
+            .collect(toSet()));
+  }
+
+  /** A host of an earlier release would take its streams back, and not recognize late attempts. */
+  private boolean hasHostWithoutFailover(View view) {
+    return view.members().stream().anyMatch(node -> isHost(node) && !isPeer(view, node));
   }
 
   private boolean isHost(Node node) {

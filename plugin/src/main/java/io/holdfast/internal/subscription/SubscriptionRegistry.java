@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.failover.FailedOverMembers;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.subscription.handler.EventConsumer;
@@ -62,6 +63,8 @@ public final class SubscriptionRegistry {
     this.node =
         new SubscriptionNode(
             settings.service().isEmpty() ? system.name() : settings.service(),
+            system.address().toString(),
+            FailedOverMembers.of(system, scope)::addresses,
             settings,
             store,
             Clocks.system(),

@@ -39,8 +39,13 @@ class FailoverTest {
 
   @Test
   void standInsNeedTheRoleThatShardsNeed() {
-    assertThat(new Failover(SYSTEM, settings("", 10)).role).isEqualTo("backend");
-    assertThat(new Failover(SYSTEM, settings("streams", 10)).role).isEqualTo("streams");
+    assertThat(
+            new Failover(SYSTEM, settings("", 10), FailedOverMembers.of(SYSTEM, "holdfast")).role)
+        .isEqualTo("backend");
+    assertThat(
+            new Failover(SYSTEM, settings("streams", 10), FailedOverMembers.of(SYSTEM, "holdfast"))
+                .role)
+        .isEqualTo("streams");
   }
 
   @Test

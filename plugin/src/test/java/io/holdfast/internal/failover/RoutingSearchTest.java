@@ -72,6 +72,7 @@ class RoutingSearchTest {
     final Set<String> old = new HashSet<>();
     final Set<Set<String>> broken = new HashSet<>();
     final Map<String, String> homes = new HashMap<>();
+    final Map<String, Set<String>> failedOver = new HashMap<>();
     final Resolver resolver;
 
     Model(SplittableRandom random, Bug bug) {
@@ -147,7 +148,9 @@ class RoutingSearchTest {
                   .filter(id -> bug == Bug.EARLIER_RELEASES_ARE_IGNORED || !old.contains(id))
                   .collect(toSet()),
               reports);
-      RoutingRule.Decision decision = new RoutingRule(resolver, "").decide(view);
+      RoutingRule rule = new RoutingRule(resolver, "");
+      RoutingRule.Decision decision = rule.decide(view);
+      failedOver.put(node, rule.failedOver(view, decision, view.suspects()).orElse(Set.of()));
       if (bug == Bug.EACH_CALLER_STANDS_IN && decision instanceof Divert divert) {
         return new Divert(divert.homes(), List.of(node));
       }
@@ -163,6 +166,10 @@ class RoutingSearchTest {
                 && broken.isEmpty()
                 && reachedBy(caller).size() < members.size()
                 && resolver.keeps(members, Set.copyOf(reachedBy(caller)));
+        boolean takesOver = !failedOver.getOrDefault(caller, Set.of()).isEmpty();
+        if (takesOver != (decision instanceof Divert)) {
+          return described("the subscriptions of " + caller + " do not move with the streams");
+        }
         for (int i = 0; i < SHARDS; i++) {
           String shard = "" + i;
           String server =

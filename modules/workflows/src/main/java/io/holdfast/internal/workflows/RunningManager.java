@@ -75,6 +75,7 @@ public final class RunningManager {
             .from(definition.from())
             .onFailure(FailurePolicy.parkStream())
             .refuseSkipping()
+            .allowQuickTakeover()
             .positionLog(positions)
             .deferredEvents(
                 new AwaitedSteps(definition, inspection, host, () -> status().waitsFor()))

@@ -104,8 +104,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   public View view() {
     String self = system.address().toString();
     if (cluster.isEmpty()) {
-      return new View(
-          self, /* isUp= */ true, /* isHost= */ true, Set.of(), /* isWhole= */ true, Set.of());
+      return new View(self, /* isUp= */ true, /* isHost= */ true, Set.of(), Set.of(), Set.of());
     }
     ClusterEvent.CurrentClusterState state = cluster.get().state();
     boolean isUp = isUp(cluster.get().selfMember());
@@ -115,9 +114,12 @@ final class ClusterMembers implements Members, OffsetWitnesses {
             .map(member -> member.address().toString())
             .filter(nodesWithOwnBuild::contains)
             .collect(Collectors.toSet());
-    boolean isWhole =
-        state.getUnreachable().isEmpty() && membersOf(state).noneMatch(ClusterMembers::isDown);
-    return new View(self, isUp, isHost && isOffering, peers, isWhole, RemovedMembers.of(state));
+    Set<String> lost =
+        Stream.concat(
+                state.getUnreachable().stream(), membersOf(state).filter(ClusterMembers::isDown))
+            .map(member -> member.address().toString())
+            .collect(Collectors.toSet());
+    return new View(self, isUp, isHost && isOffering, peers, lost, RemovedMembers.of(state));
   }
 
   private static boolean isUp(Member member) {
@@ -161,9 +163,11 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   }
 
   @Override
-  public CompletionStage<Boolean> anyRuns(int instance) {
+  public CompletionStage<Boolean> anyRuns(int instance, Set<String> except) {
     String ofEarlierRelease = PluginActors.pathOfDaemon(namePrefix, instance);
-    return anyHasActor(reachable(), List.of(keeperName() + "/" + instance, ofEarlierRelease));
+    return anyHasActor(
+        reachable().filter(member -> !except.contains(member.address().toString())),
+        List.of(keeperName() + "/" + instance, ofEarlierRelease));
   }
 
   /** Whether another node is a witness. {@link #join} makes this node one. */

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -32,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>Node A still runs it. B drops its reservation, and tries again at each poll.
  *   <li>If a member cannot be asked, the instance's last report must also show that it has stopped.
  * </ol>
+ *
+ * <p>A subscription that allows a quick takeover does not wait for a member whose streams have
+ * failed over, nor for a removed one. Two nodes may then run an instance until the former owner
+ * finds its row taken. When the member answers again, its instances move back as in step 1.
  *
  * <p>Cluster Sharding cannot place the instances: its coordinator runs on the oldest node, which
  * may not have started the subscription. A node that joins later knows that a member was removed,
@@ -151,9 +156,12 @@ public final class Hosting {
 
   /** Starts and stops instances. Should be called when the node's peers have changed. */
   public void place() {
-    boolean couldAskAll = canAskAll();
+    Optional<Set<String>> failedOver = local.failedOver();
+    boolean couldAskAll = canAskAll(failedOver);
     Set<Integer> share =
-        local.isClosed() ? Set.of() : election.rule().share(local.name(), definition);
+        local.isClosed()
+            ? Set.of()
+            : election.rule().share(local.name(), definition, failedOver.orElse(Set.of()));
     recentlyBegun.retainAll(share);
     for (int number : List.copyOf(reserved.keySet())) {
       if (!share.contains(number)) {
@@ -162,21 +170,21 @@ public final class Hosting {
     }
     for (int number : share) {
       if (!recentlyBegun.contains(number) && !reserved.containsKey(number)) {
-        reserve(number, couldAskAll);
+        reserve(number, couldAskAll, failedOver.orElse(Set.of()));
       }
     }
   }
 
-  private void reserve(int number, boolean couldAskAll) {
+  private void reserve(int number, boolean couldAskAll, Set<String> failedOver) {
     Object token = new Object();
     reserved.put(number, token);
     instances.reserve(number);
     loop.whenComplete(
-        members.anyRuns(number),
+        members.anyRuns(number, /* except= */ failedOver),
         (isTaken, failure) -> {
           boolean noneRunsIt = Boolean.FALSE.equals(isTaken); // False after a failure.
           // A node that was lost before or during the request was not asked, and may still run it.
-          if (noneRunsIt && (!couldAskAll || !canAskAll())) {
+          if (noneRunsIt && (!couldAskAll || !canAskAll(local.failedOver()))) {
             beginIfLastReportAllows(number, token);
           } else {
             beginOrStop(number, token, noneRunsIt);
@@ -202,14 +210,20 @@ public final class Hosting {
     }
   }
 
-  /** False while a member is unreachable, or a removed one may still run. Records new removals. */
-  private boolean canAskAll() {
+  /**
+   * False while a member that must be waited for is unreachable, or is removed and may still run.
+   * Records new removals.
+   */
+  private boolean canAskAll(Optional<Set<String>> failedOver) {
     Members.View view = members.view();
     if (!removedMembers.containsAll(view.removed())) {
       lastRemoval = local.clocks().now();
     }
     removedMembers = view.removed();
-    return view.isWhole()
+    if (failedOver.isPresent()) {
+      return failedOver.get().containsAll(view.lost());
+    }
+    return view.lost().isEmpty()
         && (lastRemoval == null
             || local.clocks().remaining(members.downRemovalMargin(), lastRemoval).isZero());
   }

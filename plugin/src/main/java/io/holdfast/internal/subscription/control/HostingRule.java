@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 
 /**
  * Decides who runs a subscription: which {@link Build} its row names, and which of that build's
@@ -178,16 +177,26 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
     return members.isUp() ? Build.Phase.UP : Build.Phase.JOINING;
   }
 
-  /** The instances that this node should run; none if the definition names another build. */
-  Set<Integer> share(String subscription, Subscription definition) {
+  /**
+   * The instances that this node should run; none if the definition names another build.
+   *
+   * <p>The instances of a failed-over member go where they will be after its removal. All others
+   * stay, because a node that does not follow the failover would not take them.
+   */
+  Set<Integer> share(String subscription, Subscription definition, Set<String> failedOver) {
     Set<Integer> share = new TreeSet<>();
     if (members.isHost() && members.isUp() && own.countsIn(definition)) {
       Set<String> hosts = new HashSet<>(members.peers()); // The others with this build.
       hosts.add(members.self());
-      List<String> hostByInstance = Placement.of(subscription, definition.instances(), hosts);
-      IntStream.range(0, hostByInstance.size())
-          .filter(i -> hostByInstance.get(i).equals(members.self()))
-          .forEach(share::add);
+      List<String> usual = Placement.of(subscription, definition.instances(), hosts);
+      hosts.removeIf(host -> failedOver.contains(host) && !host.equals(members.self()));
+      List<String> afterRemoval = Placement.of(subscription, definition.instances(), hosts);
+      for (int i = 0; i < usual.size(); i++) {
+        String host = hosts.contains(usual.get(i)) ? usual.get(i) : afterRemoval.get(i);
+        if (host.equals(members.self())) {
+          share.add(i);
+        }
+      }
     }
     return share;
   }

@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription.control;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.eventstore.protocol.StreamsFailedOver;
 import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.instance.InstanceActor;
@@ -14,6 +15,7 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
@@ -26,7 +28,7 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  * name, which shows other nodes that its number is reserved. {@code BEGIN} makes it an instance.
  *
  * <p>Each node of a build registers a <em>beacon</em> actor with Pekko's receptionist. When the
- * list of beacons changes, the instances are placed anew.
+ * list of beacons changes, or streams fail over, the instances are placed anew.
  */
 final class InstanceKeeper extends LoopActor implements Hosting.Instances {
   private enum Begin implements Message, NoSerializationVerificationNeeded {
@@ -34,6 +36,10 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
   }
 
   private record Beacons(Receptionist.Listing listing) implements Message {}
+
+  private enum FailedOver implements Message, NoSerializationVerificationNeeded {
+    INSTANCE
+  }
 
   private final LocalSubscription local;
   private final SubscriptionRegistry registry;
@@ -59,6 +65,12 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
     ActorRef<Receptionist.Listing> adapter =
         context.messageAdapter(Receptionist.Listing.class, Beacons::new);
     context.getSystem().receptionist().tell(Receptionist.subscribe(keyOf(local, members), adapter));
+    ActorRef<StreamsFailedOver> onFailover =
+        context.messageAdapter(StreamsFailedOver.class, event -> FailedOver.INSTANCE);
+    context
+        .getSystem()
+        .eventStream()
+        .tell(new EventStream.Subscribe<>(StreamsFailedOver.class, onFailover));
   }
 
   /** The key under which the nodes of a build find each other. */
@@ -133,6 +145,7 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
   public Receive<Message> createReceive() {
     return receiveCallbacks()
         .onMessage(Beacons.class, beacons -> run(() -> beaconsChanged(beacons.listing())))
+        .onMessageEquals(FailedOver.INSTANCE, () -> run(hosting::place))
         .onSignal(
             Terminated.class,
             child -> run(() -> ended(Integer.parseInt(child.getRef().path().name()))))

@@ -14,7 +14,7 @@ public interface Members {
    * @param self this node's address
    * @param isHost whether this node has the role for instances, and is fit to run them
    * @param peers the other members that are up and offer this node's build, also unreachable ones
-   * @param isWhole whether no member is unreachable or downed
+   * @param lost the members that are unreachable or downed
    * @param removed the members that the cluster has removed lately, also before this node joined
    */
   record View(
@@ -22,7 +22,7 @@ public interface Members {
       boolean isUp,
       boolean isHost,
       Set<String> peers,
-      boolean isWhole,
+      Set<String> lost,
       Set<?> removed) {}
 
   View view();
@@ -39,6 +39,10 @@ public interface Members {
   /** Whether another reachable member has started the subscription. */
   CompletionStage<Boolean> anyHasSubscription();
 
-  /** Whether another reachable member runs an instance, or is about to. */
-  CompletionStage<Boolean> anyRuns(int instance);
+  /**
+   * Whether another reachable member runs an instance, or is about to.
+   *
+   * @param except the addresses of members that are not asked
+   */
+  CompletionStage<Boolean> anyRuns(int instance, Set<String> except);
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
  * The application's configuration of a subscription on this node.
  *
  * @param instances the number at the first start
+ * @param allowsQuickTakeover whether an instance may move while its former node may still run it
  * @param checkpointEvents replaces the node's setting
  */
 public record EventConsumer(
@@ -21,6 +22,7 @@ public record EventConsumer(
     EventHandling handling,
     EventStore store,
     boolean refusesSkipping,
+    boolean allowsQuickTakeover,
     Optional<PositionLog> positionLog,
     Optional<DeferredEvents> deferredEvents,
     Optional<Integer> checkpointEvents) {
@@ -33,6 +35,7 @@ public record EventConsumer(
         handling,
         store,
         /* refusesSkipping= */ false,
+        /* allowsQuickTakeover= */ false,
         /* positionLog= */ Optional.empty(),
         /* deferredEvents= */ Optional.empty(),
         /* checkpointEvents= */ Optional.empty());

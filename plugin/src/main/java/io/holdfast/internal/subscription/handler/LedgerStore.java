@@ -97,6 +97,12 @@ public interface LedgerStore extends TransactionalFeedHandler {
     /** Whether the application needs no callback for the erasures before its tables were empty. */
     boolean skipsEarlierErasures();
 
+    /** This node's address in its cluster. */
+    String node();
+
+    /** The addresses of the unreachable nodes whose instances other nodes take over now. */
+    Set<String> failedOverNodes();
+
     /** Whether the subscription has ended on this node. */
     boolean isClosed();
   }

@@ -146,6 +146,14 @@ public final class LocalSubscription {
     return consumer.refusesSkipping();
   }
 
+  /**
+   * The addresses of the unreachable members whose instances may move to other nodes at once. There
+   * is no set if the instances must wait until the cluster has removed their node.
+   */
+  public Optional<Set<String>> failedOver() {
+    return consumer.allowsQuickTakeover() ? node.failedOver().get() : Optional.empty();
+  }
+
   /** The numbers of the instances that run on this node. Each adds and removes its own. */
   public Set<Integer> instancesHere() {
     return instancesHere;

@@ -83,6 +83,16 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
   }
 
   @Override
+  public String node() {
+    return local.node().address();
+  }
+
+  @Override
+  public Set<String> failedOverNodes() {
+    return local.failedOver().orElse(Set.of());
+  }
+
+  @Override
   public boolean isClosed() {
     return local.isClosed();
   }

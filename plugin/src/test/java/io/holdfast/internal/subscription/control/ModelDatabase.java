@@ -326,9 +326,14 @@ final class ModelDatabase {
         kind == Kind.TRANSACTIONS && batch.offset().filter(this::staysInPlace).isPresent();
     for (FeedEvent given : batch.events()) {
       Event event = log.event(given.event().streamId(), given.event().version());
-      // A former owner, or a repetition in the feed, may park an event that has taken effect.
+      // A repetition in the feed may park an event that has taken effect, and a former owner one
+      // that its successor applies.
       world.require(
-          !isReplay || !hasOffsetsInReplays || !has(event) || event.isParkedAnew,
+          !isReplay
+              || !hasOffsetsInReplays
+              || !has(event)
+              || event.isParkedAnew
+              || event.isParkedByFormerOwner,
           Rule.REPLAYS_ONCE,
           () -> event + " is replayed after it has taken effect");
       apply(machine, draft, given);

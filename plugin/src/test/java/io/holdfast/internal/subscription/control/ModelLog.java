@@ -75,6 +75,9 @@ final class ModelLog {
     /** Whether a row was stored since the event last took effect. */
     boolean isParkedAnew;
 
+    /** Whether a node has stored a row after it had lost the event's instance. */
+    boolean isParkedByFormerOwner;
+
     /** How often the handler has thrown at it. */
     int failures;
 

@@ -214,7 +214,11 @@ final class ModelRows {
       return;
     } else if (name.equals("park")) {
       ParkedEvent row = (ParkedEvent) values[1];
-      log.event(row.streamId(), row.version()).isParkedAnew = true;
+      ModelLog.Event event = log.event(row.streamId(), row.version());
+      int instance = InstanceSlices.instanceOf(row.streamId(), definition().instances());
+      event.isParkedAnew = true;
+      // A replay that fails also stores a row, on any node, but only for an event that has one.
+      event.isParkedByFormerOwner |= event.parkedUntil < 0 && !machine.equals(owners.get(instance));
     }
     if (!UNTRACED.contains(name)) {
       world.trace(() -> "%s %s -> %s".formatted(name, Arrays.toString(values), result));

@@ -42,6 +42,16 @@ enum PlantedBug {
   MISSES_STALL(Rule.CATCHES_UP_OR_SAYS_WHY),
   /** A node knows only the removals that it has seen as a member. */
   MISSES_EARLIER_REMOVALS(Rule.WAITS_FOR_LOST_NODES),
+  /** A node takes over quickly although the handler does not allow it. */
+  TAKES_OVER_ANY_HANDLER(Rule.WAITS_FOR_LOST_NODES),
+  /** A node takes over from all that it cannot reach, even if it is in the minority. */
+  TAKES_OVER_WITHOUT_VERDICT(Rule.WAITS_FOR_LOST_NODES),
+  /** A node waits for the answer of a member that has failed over. */
+  ASKS_FAILED_OVER_NODES(Rule.TAKES_OVER_QUICKLY),
+  /** A node places all instances anew at a failover. */
+  FORGETS_FAILED_OVER_PEERS(Rule.MOVES_ONLY_LOST_INSTANCES),
+  /** A member stays failed over when it answers again. */
+  KEEPS_VERDICT(Rule.RETURNS_INSTANCES),
   /** Reading the offsets applies a lost replay. */
   REPAIRS_WHILE_READING(Rule.QUESTIONS_CHANGE_NOTHING),
   /** A node takes each transactional handler for one that allows overlapping calls. */

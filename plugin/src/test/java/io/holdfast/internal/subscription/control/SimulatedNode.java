@@ -3,6 +3,8 @@ package io.holdfast.internal.subscription.control;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+import static java.util.stream.Collectors.toSet;
 
 import io.holdfast.internal.async.Backoff;
 import io.holdfast.internal.async.Retrying;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Sender {
   static final Duration MARGIN = Duration.ofSeconds(6);
+  static final long FAILOVER_MILLIS = 700;
   static final int CHECKPOINT_EVENTS = 4;
 
   private static SubscriptionSettings settings(int maxAttempts) {
@@ -57,6 +60,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
 
   final World.Machine machine;
   final boolean isNewBuild;
+  final boolean takesOverQuickly;
   final long since;
   final LocalSubscription local;
   final HandledCalls calls;
@@ -71,18 +75,22 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
   /** When each instance was reserved. */
   private final Map<Integer, Long> reserved = new TreeMap<>();
 
+  private final Set<String> everFailedOver = new HashSet<>();
+
   private @Nullable Hosting hosting;
   private boolean isStopping;
   private Membership membership = Membership.REACHABLE;
   private long lostAt = Long.MAX_VALUE;
   private long removedAt;
 
-  SimulatedNode(SubscriptionHistory history, String address, boolean isNewBuild) {
+  SimulatedNode(
+      SubscriptionHistory history, String address, boolean isNewBuild, boolean takesOverQuickly) {
     this.history = history;
     this.world = history.world;
     this.machine = world.new Machine();
     this.address = address;
     this.isNewBuild = isNewBuild;
+    this.takesOverQuickly = takesOverQuickly;
     this.since = world.millis();
     this.ledger = history.database.new Ledger(machine);
     HandlerCalls threads =
@@ -109,6 +117,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
                 .of(ModelLog.Wanted.class),
             history.log.store(machine, isNewBuild),
             /* refusesSkipping= */ false,
+            takesOverQuickly || history.bug == PlantedBug.TAKES_OVER_ANY_HANDLER,
             /* positionLog= */ Optional.empty(),
             /* deferredEvents= */ Optional.empty(),
             history.checkpointEvents.filter(any -> history.bug != PlantedBug.IGNORES_OWN_BOUND));
@@ -117,6 +126,8 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
             ProgressStores::of,
             new SubscriptionNode(
                 "shop",
+                address,
+                this::shownFailedOver,
                 settings(history.maxAttempts),
                 history.rows.from(machine),
                 machine.clocks,
@@ -187,19 +198,57 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
    * ends within the margin. A frozen node can end only when it runs again.
    */
   void lose(long millis) {
-    membership = Membership.UNREACHABLE;
-    lostAt = world.millis();
+    disconnect();
     if (millis < 3_000) {
-      world.outside.later(
-          millis,
-          () -> {
-            membership = Membership.REACHABLE;
-            lostAt = Long.MAX_VALUE;
-          });
+      world.outside.later(millis, this::reconnect);
     } else {
       world.outside.later(3_000, this::remove);
       machine.later(3_000, () -> machine.later(MARGIN.toMillis() - 1, machine::kill));
     }
+  }
+
+  /** Unlike after {@link #lose}, the node stays a member. */
+  void disconnect() {
+    membership = Membership.UNREACHABLE;
+    lostAt = world.millis();
+  }
+
+  void reconnect() {
+    membership = Membership.REACHABLE;
+    lostAt = Long.MAX_VALUE;
+  }
+
+  /** The instances that run here, by number. */
+  Map<Integer, RunningInstance> instances() {
+    return Map.copyOf(running);
+  }
+
+  /** The verdict of the streams' failover. {@code RoutingSearchTest} checks how it is reached. */
+  private Set<String> failedOver() {
+    boolean isInMajority = 2 * (1 + others().filter(this::reaches).count()) > 1 + others().count();
+    return others()
+        .filter(node -> isInMajority && membership == Membership.REACHABLE)
+        .filter(node -> world.millis() - FAILOVER_MILLIS >= node.lostAt)
+        .map(node -> node.address)
+        .collect(toSet());
+  }
+
+  private Optional<Set<String>> shownFailedOver() {
+    if (!history.hasFailover) {
+      return Optional.empty();
+    } else if (history.bug == PlantedBug.KEEPS_VERDICT) {
+      everFailedOver.addAll(failedOver());
+      return Optional.of(everFailedOver);
+    }
+    return Optional.of(
+        history.bug == PlantedBug.TAKES_OVER_WITHOUT_VERDICT ? lost() : failedOver());
+  }
+
+  private Set<String> lost() {
+    return Stream.concat(Stream.of(this), others())
+        .filter(node -> !reaches(node))
+        .map(node -> node.address)
+        .collect(toSet());
   }
 
   private void remove() {
@@ -229,6 +278,9 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
     others()
         .filter(node -> node.hosting != null && node.shows(local.build()))
         .forEach(node -> peers.add(node.address));
+    if (history.bug == PlantedBug.FORGETS_FAILED_OVER_PEERS) {
+      peers.removeAll(local.failedOver().orElse(Set.of()));
+    }
     Set<SimulatedNode> removed = new HashSet<>();
     for (SimulatedNode node : history.nodes) {
       if (node.membership == Membership.REMOVED
@@ -236,13 +288,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
         removed.add(node);
       }
     }
-    return new View(
-        address,
-        true,
-        true,
-        peers,
-        membership == Membership.REACHABLE && others().allMatch(this::reaches),
-        removed);
+    return new View(address, true, true, peers, lost(), removed);
   }
 
   @Override
@@ -272,9 +318,15 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
   }
 
   @Override
-  public CompletionStage<Boolean> anyRuns(int instance) {
+  public CompletionStage<Boolean> anyRuns(int instance, Set<String> except) {
+    if (history.bug == PlantedBug.ASKS_FAILED_OVER_NODES && !except.isEmpty()) {
+      return failedFuture(new IllegalStateException("a member does not answer"));
+    }
     return machine.request(
-        () -> others().anyMatch(node -> reaches(node) && node.reserved.containsKey(instance)));
+        () ->
+            others()
+                .filter(node -> reaches(node) && !except.contains(node.address))
+                .anyMatch(node -> node.reserved.containsKey(instance)));
   }
 
   @Override
@@ -291,6 +343,9 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
           lost.equals(this)
               || !local.name().equals(history.rows.name)
               || lost.lostAt >= asked
+              || (takesOverQuickly
+                  && history.hasFailover
+                  && (lost.membership == Membership.REMOVED || failedOver().contains(lost.address)))
               || (lost.membership == Membership.REMOVED
                   && world.millis() - lost.removedAt >= MARGIN.toMillis())
               || !history.rows.hasRunSince(lost.machine, number, asked),

@@ -66,6 +66,9 @@ final class SubscriptionHistory {
   /** The subscription's own bound on redelivery. */
   final Optional<Integer> checkpointEvents;
 
+  /** Whether streams fail over while a node is unreachable. */
+  final boolean hasFailover;
+
   /** All nodes that were ever started. */
   final List<SimulatedNode> nodes = new ArrayList<>();
 
@@ -83,6 +86,12 @@ final class SubscriptionHistory {
 
   /** Whether an operator stores requests to skip, replay and rebuild. */
   private final boolean hasRequests;
+
+  /** Whether the handler is fenced, or has asked for a quick takeover. */
+  private final boolean allowsQuickTakeover;
+
+  /** Whether the node at the first address runs release 918bfe39, which has no quick takeover. */
+  private final boolean hasFormerRelease;
 
   private final List<String> streams;
   private final SubscriptionStore tool;
@@ -125,6 +134,14 @@ final class SubscriptionHistory {
     this.database = new ModelDatabase(world, log, rows, bug, kind, policy.keepsOrder(), hasTimeout);
     database.hasPool = seed % 3 == 0;
     database.hasOffsetsInReplays = seed % 5 != 0 || erases;
+    this.hasFailover = seed % 23 < 12;
+    this.hasFormerRelease = seed % 23 < 4;
+    this.allowsQuickTakeover =
+        switch (kind) {
+          case LEDGER -> true;
+          case TRANSACTIONS -> database.hasOffsetsInReplays;
+          default -> seed % 29 < 10;
+        };
     database.firstInstances = rows.definition().instances();
     this.tool = rows.from(world.outside);
     this.backedUpIn = rows.definition().generation();
@@ -175,6 +192,12 @@ final class SubscriptionHistory {
         world.run(30_000, () -> database.namesOf(log.keys.erased).isEmpty()),
         Rule.LEAVES_NO_ERASED_DATA,
         () -> "the database keeps " + database.namesOf(log.keys.erased));
+    if (hasFailover && allowsQuickTakeover) {
+      IntStream.range(0, latest.length)
+          .filter(address -> !latest[address].isNewBuild)
+          .forEach(this::upgrade);
+      new SimulatedTakeover(this, List.of(latest), streams.get(0)).run();
+    }
     if (policy.equals(FailurePolicy.parkStream()) && maxAttempts > 3) {
       passPoison();
     }
@@ -201,9 +224,18 @@ final class SubscriptionHistory {
     }
   }
 
+  private void upgrade(int address) {
+    latest[address].stop();
+    start(address, /* isNewBuild= */ true);
+  }
+
   private void start(int address, boolean isNewBuild) {
     SimulatedNode node =
-        new SimulatedNode(this, "node-%s-%s".formatted(address, nodes.size()), isNewBuild);
+        new SimulatedNode(
+            this,
+            "node-%s-%s".formatted(address, nodes.size()),
+            isNewBuild,
+            allowsQuickTakeover && !(hasFormerRelease && address == 0));
     world.trace(() -> "starts " + node);
     latest[address] = node;
     nodes.add(node);
@@ -435,7 +467,8 @@ final class SubscriptionHistory {
     }
     restartAll(rollsOut);
     // This node only asks. Its filter is the old one, which every instance must catch up with.
-    SimulatedNode observer = new SimulatedNode(this, "observer", false);
+    SimulatedNode observer =
+        new SimulatedNode(this, "observer", false, /* takesOverQuickly= */ false);
     long end = world.millis() + SETTLING_MILLIS;
     Optional<SubscriptionStatus> status;
     do {

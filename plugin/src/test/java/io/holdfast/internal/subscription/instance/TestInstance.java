@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,6 +67,8 @@ final class TestInstance {
     SubscriptionNode node =
         new SubscriptionNode(
             "test",
+            "node",
+            /* failedOver= */ Optional::empty,
             SETTINGS,
             store.proxy(),
             loop.clocks(),
