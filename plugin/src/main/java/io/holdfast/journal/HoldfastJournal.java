@@ -37,13 +37,9 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.BoxedUnit;
 
 /**
- * The journal {@code holdfast.journal}. Public because Pekko creates it by name; configure it, do
- * not call it.
+ * The Pekko Persistence journal plugin {@code holdfast.journal}. It stores the events of persistent actors and of the event store's streams in Cassandra. Public because Pekko creates it by name; configure it, do not call it.
  *
- * <p>This class is only the actor: it speaks Pekko's protocol, and leaves the work to its {@link
- * JournalParts}. Requests of different actors run concurrently. The writer keeps the requests of
- * one actor in order, including a recovery that overtakes a write of the actor's previous
- * incarnation.
+ * <p>This class is only the actor: it speaks Pekko's protocol, and delegates the work to its {@link JournalParts}. Requests of different actors run concurrently. Those of one persistence id run in order, so a restarted actor's recovery waits for the writes of its previous incarnation.
  */
 public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2Plugin.Journal
     permits HoldfastJournal.WithOtherStorage {
@@ -58,7 +54,9 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
     INSTANCE
   }
 
-  /** Set instead of the parts if the settings are wrong. */
+  /**
+   * Set instead of {@code parts} if the settings are invalid. It then fails every request.
+   */
   private final @Nullable MisconfiguredPlugin refusal;
 
   private final @Nullable JournalParts parts;
@@ -162,8 +160,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
   }
 
   /**
-   * Writes bypass Pekko's handling, which costs a timer and a thread switch per write. So do
-   * replays, which Pekko can neither pace nor abandon.
+   * Intercepts writes and replays before Pekko's base class sees them. Its handling would cost a timer and a thread switch per write, and it can neither throttle nor cancel a replay.
    */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {

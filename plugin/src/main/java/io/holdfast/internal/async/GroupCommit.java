@@ -12,12 +12,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Group commit. Entries that arrive while the allowed number of rounds is in flight go together in
- * the next round. A round is one request to storage, and serves only entries that joined before it
- * began. If none is in flight, a round begins at once; within {@link DeferredActions#runAfter}, it
- * begins after the last step, so that the steps' entries go together. A round begins beside another
- * one only if it has enough entries to be worth a request, or if both have a single entry. So the
- * two parts of a transfer do not wait for each other. Thread-safe.
+ * Lets concurrent operations share one request to storage (group commit). Each request is a round. Entries that arrive while the allowed number of rounds is in flight wait, and go together in the next round. A round serves only entries that joined before it began. Thread-safe.
+ *
+ * <p>If no round is in flight, one begins at once. Inside {@link DeferredActions#runAfter}, it begins at the end of that block, so that the block's entries go together.
+ *
+ * <p>A round overlaps another only if it has enough entries to be worth a request, or if both have a single entry. The second rule keeps the two streams of a small transaction from waiting for each other.
  */
 public final class GroupCommit<E> {
   private static final class Round<E> {
@@ -31,7 +30,7 @@ public final class GroupCommit<E> {
   private final int maxRoundsInFlight;
   private final int maxEntriesPerRound;
   private final Function<List<E>, CompletionStage<Void>> request;
-  private final Runnable begin = this::begin; // One object, so that equal deferrals run once.
+  private final Runnable begin = this::begin; // One object, so that deferrals are deduplicated.
 
   @GuardedBy("this")
   private final Deque<Round<E>> waiting = new ArrayDeque<>();

@@ -12,34 +12,35 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps late attempts out of a stream. An <em>attempt</em> is one sending of a call. The stream's
- * actor decides it only if its {@link Ticket} names the present <em>term</em>, a random number that
- * changes with each recovery. Not thread-safe. For example:
+ * Protects a stream from a delayed write that its sender has already retried or abandoned. The stream's actor asks it before executing each attempt. Not thread-safe.
  *
+ * <p>An attempt is admitted only if its {@link Ticket} names the current <em>term</em>, a random number that changes with each recovery. For example:
  * <ol>
- *   <li>An append with a ticket of term 7 is delayed, and its sender retries it.
- *   <li>The retry names term 7 as unanswered. So {@link #admit} begins a new term, say 42.
- *   <li>The retry gets a ticket of term 42, and is decided.
- *   <li>The first attempt arrives with term 7. It goes back to its sender, which drops it.
+ * <li>An append with a ticket of term 7 is delayed, and its sender retries it.
+ * <li>The retry lists term 7 as unanswered. So {@link #admit} begins a new term, say 42.
+ * <li>The retry gets a ticket of term 42, and is executed.
+ * <li>The first attempt arrives with term 7. It is returned to its sender, which drops it.
  * </ol>
  *
- * <p>An earlier attempt may have a ticket of another owner. A term lies within one ownership, so
- * the fence stops that attempt. A retry is answered only after the fence has confirmed this owner.
+ * <p>The first attempt may instead be waiting on another node that owned the stream before. That node has lost its ownership, so storage does not let it acknowledge the write. And a retry is answered only after this node has confirmed that it is the owner.
  *
- * <p>A stream of which nothing is stored is <em>blank</em>. It has no owner to revoke, and actors
- * on all nodes accept {@link Ticket#FIRST} for it. So before a retry is decided, the actor creates
- * the stream. It is then the owner, and the fence keeps the other actors out.
+ * <p>A stream is blank if nothing of it is stored. It has no owner, and actors on all nodes accept {@link Ticket#FIRST} for it. So before it executes a retry, the actor creates the stream. That makes its node the owner, and shuts the other actors out.
  *
- * <p>An actor may {@linkplain OpenTerms continue the term} of the previous one on its node, if the
- * ownership is unchanged. To all callers, that is an actor that has never stopped.
+ * <p>An actor may {@linkplain OpenTerms continue the term} of its predecessor on the same node, if the ownership is unchanged. Callers cannot tell that from an actor that never stopped.
  */
 public final class Admission {
-  /** The next step for an attempt whose turn has come. */
+  /**
+   * How the actor must treat the attempt at the head of its queue.
+   */
   public enum Verdict {
     DECIDE,
-    /** It goes back to its sender. */
+    /**
+     * Return it to its sender with a new ticket.
+     */
     RETURN,
-    /** It waits until the stream is no longer blank. */
+    /**
+     * Create the blank stream first, and then ask again.
+     */
     CREATE_STREAM
   }
 
@@ -48,7 +49,9 @@ public final class Admission {
   private boolean isBlank;
   private long epoch;
 
-  /** Whether another node may have a ticket. Nobody knows when it will use it, or how often. */
+  /**
+   * Whether another node may hold a ticket of this term, which it may use at any time.
+   */
   private boolean hasGivenTicket;
 
   /** For an actor that has not recovered yet. */
@@ -69,8 +72,7 @@ public final class Admission {
 
   /**
    * Must be called after each recovery. Begins a term, unless it can continue one.
-   *
-   * @param ownedEpoch in which this node owns the stream; 0 if nobody does
+   * @param ownedEpoch the epoch in which this node owns the stream; 0 if nobody does
    * @param inherited the {@link #open} term of the stream's previous actor on this node
    */
   public void recovered(
@@ -99,7 +101,9 @@ public final class Admission {
     isBlank = false;
   }
 
-  /** Must be called right before an attempt is decided, with the stream's acknowledged state. */
+  /**
+   * Call it right before executing an attempt, with the stream's last acknowledged state.
+   */
   public Verdict admit(Stamp stamp, StreamReply.Info stream) {
     if (stamp.earlier().terms().contains(term)) {
       term = newTerms.getAsLong();

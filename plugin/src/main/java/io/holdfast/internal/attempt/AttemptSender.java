@@ -14,33 +14,34 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends this node's attempts to each stream in order, with the {@link Ticket} that the stream's
- * {@link Admission} demands. An <em>attempt</em> is one sending of a call. For example:
+ * Sends this node's writes to each stream in order, each with a valid {@link Ticket}. Thread-safe.
  *
+ * <p>An <em>attempt</em> is one request of a call: the first one, or a retry. Its ticket is a token from the stream's actor, and is valid for one <em>term</em>, which the actor can end at any time. This is how a stream shuts out delayed attempts. This class caches one ticket per stream. If the ticket is missing or outdated, the actor returns the attempt with a new one:
  * <ol>
- *   <li>Attempts 1 and 2 are {@linkplain #open opened}, and sent with an outdated ticket.
- *   <li>The stream <em>returns</em> 1 with a new ticket. It waits here, because 2 is still out.
- *   <li>The stream returns 2. Both are sent again in their order (go-back-N).
- *   <li>Each is {@linkplain Entry#close closed} at its reply or timeout.
+ * <li>Attempts 1 and 2 are {@linkplain #open opened}, and sent with an outdated ticket.
+ * <li>The stream returns 1 with a new ticket. It waits here, because 2 is still in flight.
+ * <li>The stream returns 2. Both are sent again in their original order (go-back-N).
+ * <li>Each is {@linkplain Entry#close closed} at its reply or timeout.
  * </ol>
  *
- * <p>An attempt that gets no definite answer leaves its term in the {@link Doubts}. Each later
- * attempt to the stream names that term, so the attempt can have no effect after a later answer. An
- * attempt is <em>overdue</em> if it is still open after its caller's timeout. Later attempts wait
- * until it is closed. If they ended its term instead, one caller with a short timeout could end
- * each term before other nodes have used its ticket.
+ * <p>If an attempt gets no definite reply, its term is recorded in {@link UnresolvedTerms}. Each later attempt asks the stream to end that term, so the lost attempt cannot take effect after a later one has been answered.
  *
- * <p>A ticket of any age is safe. It is dropped after some time, because a retry must look at all
- * events since the ticket's version; sooner if the stream deletes events. Thread-safe.
+ * <p>An attempt is overdue if it is still in flight after its caller's timeout. Later attempts wait until it is closed. If they ended its term instead, one caller with a short timeout could end each term before other nodes have used their tickets.
+ *
+ * <p>A ticket of any age is safe. Old ones are dropped anyway, because a retry must search all events that were appended since its ticket's version.
  */
 public final class AttemptSender {
   /** The tickets that an attempt may use. */
   public enum Wanted {
-    /** Any that this node has. */
+    /**
+     * Any cached ticket.
+     */
     ANY,
     /** Also {@link Ticket#FIRST}, because the attempt expects the stream to be new. */
     ANY_OR_FIRST,
-    /** Only one that the stream gives after the attempt began, so that its version is not older. */
+    /**
+     * Only a ticket issued after the attempt began, so that it has an up-to-date version.
+     */
     FRESH
   }
 
@@ -53,7 +54,9 @@ public final class AttemptSender {
   private final LongSupplier nanoTime;
   private volatile long cleanedNanos;
 
-  /** A ticket is used for {@code ticketAge} after its stream has last told its version. */
+  /**
+   * A ticket is cached for {@code ticketAge} after the last reply with the stream's version.
+   */
   public AttemptSender(Doubts doubts, Duration ticketAge, LongSupplier nanoTime) {
     this.doubts = doubts;
     this.ticketNanos = ticketAge.toNanos();
@@ -79,7 +82,7 @@ public final class AttemptSender {
       cleanedNanos = now;
       queues.values().forEach(queue -> queue.removeIfUnused(now));
     }
-    // Repeats if another thread has removed the queue before this one has locked it.
+    // Retry if another thread removes the queue before this one has locked it.
     while (true) {
       StreamQueue queue = queues.computeIfAbsent(streamId, StreamQueue::new);
       synchronized (queue) {
@@ -97,14 +100,18 @@ public final class AttemptSender {
     }
   }
 
-  /** Whether an abandoned attempt may still take effect. A later one's answer ends the doubt. */
+  /**
+   * Whether an attempt whose caller has stopped waiting may still take effect in this stream.
+   */
   public boolean isInDoubt(String streamId) {
     StreamQueue queue = queues.get(streamId);
-    // In this order, because an overdue attempt becomes a doubt.
+    // Check in this order: closing an overdue attempt moves it to the unresolved terms.
     return (queue != null && queue.hasOverdue()) || doubts.of(streamId) != null;
   }
 
-  /** Whether a stream gives this reply only after the fence has confirmed its owner. */
+  /**
+   * Whether this reply proves that the replying actor still owned the stream.
+   */
   private static boolean isConfirmed(@Nullable StreamReply reply) {
     return reply instanceof StreamReply.Appended
         || reply instanceof StreamReply.AlreadyAppended
@@ -115,11 +122,9 @@ public final class AttemptSender {
   }
 
   /**
-   * A ticket of several open attempts. A retry searches the events after its version. So an answer
-   * may raise the version, but only past the answered attempt's own events.
+   * A ticket that several attempts in flight share. A retry searches the events after the ticket's version, so that version must not pass an event of an attempt that is still in flight.
    *
-   * <p>At version 4, an attempt that has stored event 5 raises it to 5. If it has stored event 6,
-   * event 5 may be that of an open attempt. So those keep 4, and later attempts get a new object.
+   * <p>For example, the ticket has version 4. A reply for event 5 raises it to 5. After a reply for event 6, however, event 5 may belong to an attempt in flight. Those attempts keep version 4, and later ones get a new object.
    */
   private static final class SharedTicket {
     Ticket ticket;
@@ -129,7 +134,9 @@ public final class AttemptSender {
     }
   }
 
-  /** The attempts to one stream, by their numbers. Its monitor also guards them. */
+  /**
+   * The open attempts to one stream, by sequence number. Its monitor also guards their fields.
+   */
   private final class StreamQueue {
     final String streamId;
 
@@ -185,7 +192,9 @@ public final class AttemptSender {
       }
     }
 
-    /** Sends waiting attempts in order. A returned one waits until all later ones are back. */
+    /**
+     * Sends waiting attempts in order. A returned one waits until all later ones have returned.
+     */
     @GuardedBy("this")
     void sendWaiting() {
       while (!waiting.isEmpty() && (sent.isEmpty() || sent.lastKey() < waiting.firstKey())) {
@@ -226,11 +235,15 @@ public final class AttemptSender {
     private final boolean writes;
     private final BiConsumer<Entry, Stamp> send;
 
-    /** {@code null} while no stream may decide the attempt. */
+    /**
+     * The ticket with which it is in flight; {@code null} if it has none and so cannot take effect.
+     */
     @GuardedBy("queue")
     private @Nullable SharedTicket ownTicket;
 
-    /** The terms of other attempts that its last message has named. */
+    /**
+     * The unresolved terms of other attempts, which its last message asked the stream to end.
+     */
     @GuardedBy("queue")
     private Doubts.@Nullable Doubt namedDoubt;
 
@@ -280,8 +293,7 @@ public final class AttemptSender {
     }
 
     /**
-     * Records that the caller has had its answer. An attempt that was sent goes on, and holds up
-     * later ones. Any other is never sent, and must be closed.
+     * Records that the caller has timed out. An attempt that was sent continues, and blocks later ones. An unsent attempt will never be sent. Both must still be closed.
      */
     public void setOverdue() {
       synchronized (queue) {
@@ -295,7 +307,9 @@ public final class AttemptSender {
       }
     }
 
-    /** A stream on this node calls this instead of returning the attempt. False if it is closed. */
+    /**
+     * Lets an actor on this node hand over a ticket without a round trip. False if already closed.
+     */
     private boolean takeLocalTicket(Ticket ticket) {
       synchronized (queue) {
         if (!queue.sent.containsKey(number)) {
@@ -307,7 +321,9 @@ public final class AttemptSender {
       }
     }
 
-    /** Sends the attempt again, unless it is closed. */
+    /**
+     * The stream has returned the attempt with a new ticket. Resends it, unless it is closed.
+     */
     public void returned(Ticket ticket) {
       synchronized (queue) {
         if (queue.sent.remove(number) != null) {
@@ -320,11 +336,10 @@ public final class AttemptSender {
     }
 
     /**
-     * Ends the attempt, so it gets no further ticket. Its reply updates the doubts and the ticket.
-     *
-     * @param reply {@code null} if there is none
-     * @param events the number of its events
-     * @return the ticket with which a stream may decide it; empty if none may
+     * Ends the attempt, and updates the unresolved terms and the cached ticket from its reply.
+     * @param reply {@code null} if none came
+     * @param events the number of events in the attempt
+     * @return the ticket with which the attempt may have been executed; empty if it had none
      */
     public Optional<Ticket> close(@Nullable StreamReply reply, int events) {
       synchronized (queue) {
@@ -343,14 +358,16 @@ public final class AttemptSender {
       }
     }
 
-    /** A confirmed reply ends the terms that the attempt has named. An unknown outcome adds one. */
+    /**
+     * A definite reply resolves the terms that the attempt listed. An unknown outcome adds its own.
+     */
     @GuardedBy("queue")
     private void updateDoubts(@Nullable StreamReply reply, Optional<Ticket> ticket) {
       boolean isUnknown = reply == null || reply instanceof StreamReply.Unknown;
       if (namedDoubt != null && isConfirmed(reply)) {
         doubts.ended(queue.streamId, namedDoubt);
       } else if (writes && wasSent && isUnknown) {
-        // Even without a ticket, the attempt may be written by a release that knows no tickets.
+        // Even without a ticket: a node of an earlier release ignores tickets and may store it.
         doubts.add(queue.streamId, ticket.orElse(Ticket.FIRST));
       }
     }

@@ -9,13 +9,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The memory of one append or change over its <em>attempts</em>: the first request and its retries.
- * The retry loop creates it, and passes it to each attempt. Thread-safe.
+ * The state that one append or change keeps across its attempts, which are the first request and its retries. It records which attempts may have taken effect, so that a retry does not store the same events twice. The retry loop creates it, and passes it to each attempt. Thread-safe.
  *
- * <p>For example, an attempt with a {@link Ticket} of version 5 gets no answer, which is
- * {@linkplain #addUnanswered recorded} here. The retry carries that record. So the stream shuts the
- * first attempt out, and looks for its events after version 5. If these are deleted, the call is
- * <em>untraceable</em>.
+ * <p>For example, an attempt is sent with a {@link Ticket} that the stream issued at version 5, and gets no reply. That ticket is {@linkplain #addUnanswered recorded} here, and sent with the retry. The stream invalidates the ticket, and then looks for the events after version 5. If those have been deleted, the call is <em>untraceable</em>: its outcome stays unknown.
  */
 public final class Call {
   /** The reply to an attempt that is not sent because its call has {@linkplain #end ended}. */
@@ -38,8 +34,7 @@ public final class Call {
   private Runnable onEnd = () -> {};
 
   /**
-   * Must be called before the caller gets an answer while an attempt may be open. From then on, the
-   * call begins no attempt and commits no transaction.
+   * Ends the call, so that it starts no further attempt and commits no transaction. Must be called before the caller is answered while an attempt may still be in flight.
    */
   public void end() {
     Runnable action;
@@ -54,12 +49,16 @@ public final class Call {
     return hasEnded;
   }
 
-  /** Begins an attempt, unless the call has ended. The call cannot end meanwhile. */
+  /**
+   * Starts an attempt unless the call has ended, atomically with that check.
+   */
   public synchronized <T> Optional<T> unlessEnded(Supplier<T> attempt) {
     return hasEnded ? Optional.empty() : Optional.of(attempt.get());
   }
 
-  /** Sets the action that tells the latest attempt of the call's end. */
+  /**
+   * Sets the action that {@link #end} runs, replacing that of the previous attempt.
+   */
   public synchronized void onEnd(Runnable action) {
     onEnd = action;
   }
@@ -73,7 +72,9 @@ public final class Call {
     byStream.put(streamId, unanswered(streamId).with(ticket));
   }
 
-  /** Records that an attempt may have gone to a node that asks for no ticket. */
+  /**
+   * Records that an attempt may have reached a node of an earlier release, which ignores tickets.
+   */
   public synchronized void addEarlierRelease() {
     mayHaveReachedEarlierRelease = true;
   }

@@ -11,21 +11,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers this node's unanswered writes, so that none takes effect after a later answer. A write
- * is valid only in the <em>term</em> that its ticket names; see {@link Admission}. For example:
+ * Remembers this node's writes that got no reply, so that they cannot take effect after a later request has been answered. Thread-safe.
  *
+ * <p>A stream's actor executes a write only during the <em>term</em> that the write's ticket names. So it is enough to remember that term, and to have the actor end it:
  * <ol>
- *   <li>An append of term 7 times out in a mailbox. {@link AttemptSender} adds 7 here.
- *   <li>The node's next attempt to that stream names 7, so the stream ends that term.
- *   <li>A definite answer confirms that the append can no longer be stored, and 7 is removed.
+ * <li>An append of term 7 times out in a mailbox. {@link AttemptSender} adds 7 here.
+ * <li>The node's next attempt to that stream lists term 7, so the actor ends it.
+ * <li>A definite reply confirms that the append can no longer be stored, and 7 is removed.
  * </ol>
  *
- * <p>No term expires, because an attempt may arrive at any time. So memory is bounded in two other
- * ways: when half of the room is used, streams are asked to end their terms ({@link #surplus}), and
- * when all is used, attempts that could need room get a {@link #refusal}. Thread-safe.
+ * <p>Entries never expire, because a delayed write may arrive at any time. Memory is bounded in two other ways. At half of the capacity, terms are ended in the background ({@link #streamToResolve}). At full capacity, writes that could need a new entry get a {@link #refusal}.
  */
 public final class Doubts {
-  /** Each attempt carries its stream's terms, and a message has little room beside its events. */
+  /**
+   * The limit per stream. Each attempt lists them all, and a message's size is limited.
+   */
   private static final int MAX_TERMS = 100;
 
   /** The terms of one stream. Compared by identity: each unanswered attempt makes a new object. */
@@ -44,7 +44,9 @@ public final class Doubts {
   private final Map<String, Doubt> byStream = new ConcurrentHashMap<>();
   private final int maxStreams;
 
-  /** Goes round, so that a stream that cannot answer does not hold up the others. */
+  /**
+   * A round-robin cursor, so that a stream that cannot answer does not block the others.
+   */
   @GuardedBy("this")
   private Iterator<String> turns = Collections.emptyIterator();
 
@@ -62,12 +64,16 @@ public final class Doubts {
         (id, known) -> new Doubt((known == null ? Unanswered.NONE : known.attempts).with(ticket)));
   }
 
-  /** Records that these terms have ended. If a further attempt is unanswered by now, all stay. */
+  /**
+   * Removes terms that have ended. If another attempt has timed out meanwhile, all are kept.
+   */
   void ended(String streamId, Doubt named) {
     byStream.remove(streamId, named);
   }
 
-  /** Why no attempt that writes may be sent to the stream now; empty if one may. */
+  /**
+   * Why a write to the stream must be refused for lack of capacity; empty if it may be sent.
+   */
   public Optional<String> refusal(String streamId) {
     if (isAtTermLimit(streamId)) {
       return Optional.of(
@@ -81,7 +87,9 @@ public final class Doubts {
                 .formatted(maxStreams));
   }
 
-  /** A stream whose terms should be ended now, to keep room for attempts to this one. */
+  /**
+   * A stream whose terms should be ended now, to free capacity for writes to this one.
+   */
   public Optional<String> surplus(String streamId) {
     if (isAtTermLimit(streamId)) {
       return Optional.of(streamId);

@@ -11,23 +11,28 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a term from an evicted actor to the stream's next actor on this node. A <em>term</em> is
- * the period in which an actor accepts the same ticket; see {@link Admission}. Thread-safe. Without
- * this class, a node that is short of memory could make no progress:
+ * Lets a stream's new actor accept the tickets that its evicted predecessor on this node issued. Thread-safe.
  *
+ * <p>An actor executes a write only if the write's ticket names the actor's current <em>term</em>, and a new actor normally begins a new term. On a node that is short of memory, that could livelock:
  * <ol>
- *   <li>The actor gives a caller on another node a ticket of term 7, and is evicted.
- *   <li>The caller sends its append with that ticket, which starts an actor with a new term.
- *   <li>That actor returns the append with another ticket, is evicted, and so on.
+ * <li>The actor gives a caller on another node a ticket of term 7, and is evicted.
+ * <li>The caller sends its append with that ticket, which starts an actor with a new term.
+ * <li>That actor returns the append with another ticket, is evicted, and so on.
  * </ol>
+ *
+ * <p>So an actor leaves its term here when it stops, and the next one takes it over.
  */
 public final class OpenTerms {
-  /** A term, and the epoch of the ownership in which it lies. */
+  /**
+   * A term, and the epoch (period of ownership) in which it was valid.
+   */
   public record Term(long epoch, long term) {}
 
   private record Left(Term term, long nanos) {}
 
-  /** Each takes some 130 bytes besides its id. */
+  /**
+   * An entry takes about 130 bytes, plus the stream's id.
+   */
   private static final int MAX_STREAMS = HeapShare.of(50_000);
 
   /** The oldest comes first. */
@@ -37,7 +42,9 @@ public final class OpenTerms {
   private final long keepNanos;
   private final LongSupplier nanoTime;
 
-  /** Keeps terms for as long as a caller waits at most. Forgetting one earlier is safe. */
+  /**
+   * {@code keep} is the longest time that a caller waits. Forgetting a term earlier is safe.
+   */
   public OpenTerms(Duration keep, LongSupplier nanoTime) {
     this.keepNanos = keep.toNanos();
     this.nanoTime = nanoTime;
@@ -53,7 +60,9 @@ public final class OpenTerms {
     byStream.put(streamId, new Left(term, now));
   }
 
-  /** Must be called at each recovery, so that no actor gets a term that another one has ended. */
+  /**
+   * Removes the term. Call it at each recovery, so that no actor inherits a term that has ended.
+   */
   public synchronized @Nullable Term take(String streamId) {
     Left left = byStream.remove(streamId);
     return left == null ? null : left.term();

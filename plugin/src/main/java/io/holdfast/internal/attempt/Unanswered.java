@@ -5,10 +5,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The attempts of one call to one stream that may have taken effect, or still may.
- *
- * @param terms of their tickets
- * @param afterVersion their events have higher versions, if they are stored
+ * A summary of one call's earlier attempts that got no definite reply from a stream, and so may have taken effect, or still may. A retry carries it. The stream's actor invalidates the tickets of these attempts, and then checks whether their events are already stored.
+ * @param terms the terms of their tickets, which the actor must end
+ * @param afterVersion the lowest version of their tickets. If their events are stored, they follow it
  */
 public record Unanswered(List<Long> terms, long afterVersion) {
   public static final Unanswered NONE = new Unanswered(List.of(), Long.MAX_VALUE);
@@ -17,13 +16,17 @@ public record Unanswered(List<Long> terms, long afterVersion) {
     return terms.isEmpty();
   }
 
-  /** These attempts and one more. */
+  /**
+   * Adds an attempt that was sent with this ticket.
+   */
   public Unanswered with(Ticket ticket) {
     return new Unanswered(
         ending(List.of(ticket.term())).terms(), Math.min(afterVersion, ticket.version()));
   }
 
-  /** These attempts, and terms of other calls. The stream ends those, but looks for no events. */
+  /**
+   * Adds terms of other calls. The stream ends those too, but does not look for their events.
+   */
   Unanswered ending(List<Long> others) {
     return new Unanswered(
         Stream.concat(terms.stream(), others.stream()).distinct().toList(), afterVersion);

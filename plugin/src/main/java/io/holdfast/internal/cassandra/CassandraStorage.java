@@ -63,13 +63,9 @@ import org.apache.pekko.event.EventStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables of a store's keyspace. The first use connects. Operations that are called earlier wait
- * for the connection, and fail with effect {@code NONE} if it cannot be made. Thread-safe; nothing
- * blocks.
+ * The facade through which the rest of Holdfast reaches one store's tables in Cassandra. It implements {@link FenceStorage}, the storage interface of the write protocol, and adds the operations that combine several tables. For a single request, call the table's own method through {@link #with}. Readers also get their memory budget here, and notifications of this node's writes.
  *
- * <p>The methods are those that the fence needs, and those that combine tables. For a single
- * request, call the table's own method through {@link #with}. Writes that are <em>guarded</em> also
- * check the store lock. Readers get their memory budget here, and notifications of local writes.
+ * <p>The first use connects. Operations wait for the connection, and fail with effect {@code NONE} if it cannot be made. Those that go through {@code connection.guarded} also check that no operator's command has locked the store. Thread-safe; nothing blocks.
  */
 public class CassandraStorage implements FenceStorage<EventRow> {
   private final CassandraConnection connection;
@@ -153,7 +149,9 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return connection.parts().fitness();
   }
 
-  /** Completes when the node has looked for a new truncation. */
+  /**
+   * The streams whose rows a truncation may have removed, after a check for a new truncation.
+   */
   public CompletionStage<EmptiedStreams> emptiedStreams() {
     return connection
         .watch()
@@ -161,7 +159,9 @@ public class CassandraStorage implements FenceStorage<EventRow> {
         .thenCompose(emptied -> emptied.refresh().thenApply(read -> emptied));
   }
 
-  /** See {@link StoreWatch#recentEra}. It is 0 until the store has started. */
+  /**
+   * A counter that grows when this node learns of lost data. It is 0 until the store has started.
+   */
   public CompletionStage<Long> recentEra() {
     return connection.recentEra();
   }
@@ -256,8 +256,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   /**
-   * Completes the futures of {@link #nextWrite}. An insert does so itself. A part of a transaction
-   * is only found after the decision, so it needs this call as well.
+   * Completes the futures of {@link #nextWrite}. An insert does so itself. A transaction's events become visible only with the commit, so it needs this call as well.
    */
   public void signalWrite(String persistenceId) {
     connection.writeSignals().written(persistenceId);
@@ -326,8 +325,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   /**
-   * Completes if streams may take part in transactions. Fails with effect {@code NONE} if there may
-   * be nodes of builds that would take an undecided batch for history.
+   * Completes if the schema version allows transactions. Otherwise fails with effect {@code NONE}, because nodes of earlier releases may run, which would treat an undecided batch as committed.
    */
   public CompletionStage<Void> allowTransactions() {
     return with(
@@ -411,7 +409,9 @@ public class CassandraStorage implements FenceStorage<EventRow> {
         tables -> tables.events().fill(persistenceId, first, last, epoch, writer, logPosition));
   }
 
-  /** The stream is admitted again, because the node may have reconnected and found a loss. */
+  /**
+   * Writes, and then checks the stream again: the node may have reconnected and found lost data.
+   */
   private CompletionStage<Void> extend(String id, Function<Tables, CompletionStage<Void>> write) {
     return with(write)
         .thenCompose(

@@ -13,16 +13,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends that share one write (group commit). Each append is decided at the version that the
- * appends before it lead to, and each gets its own answer. No append is answered before the write
- * has ended. For example, two appends expect version 4. The first joins the write as event 5. The
- * second is a conflict, but only if that write succeeds; otherwise it is told to try again.
+ * Appends to one stream that share one write (group commit). Each append is checked against the version that the appends before it produce, and gets its own reply, but only after the write has ended. For example, two appends expect version 4. The first joins the write as event 5. The second gets a conflict if that write succeeds; otherwise it is told to try again.
  *
- * <p>A part of a transaction shares its write with nobody. The write ends when the transaction is
- * decided, so everything else that the stream does waits until then. A trial also has a {@code
- * part()}, but is not {@code isInTransaction()}: it writes nothing, and may join a group.
+ * <p>An append in a transaction gets a write of its own, which lasts until the commit or abort. A transaction's dry run ({@code isTrial()}) writes nothing, so it may join any group.
  *
- * <p>The stream's actor calls {@link #take} and {@link #send}, and then reports the outcome.
+ * <p>The stream's actor calls {@link #take} and {@link #send}. It then reports the outcome with {@link #succeed} or {@link #fail}, or with {@link #withdraw} if another node has taken the stream.
  */
 final class AppendGroup implements InFlight {
   /** Answers a possible duplicate: reads stored events, and compares them with the append's. */
@@ -38,14 +33,18 @@ final class AppendGroup implements InFlight {
 
   /** The answer to an append if the write succeeds, and the stream's version after that append. */
   private record Answer(PendingAppend append, StreamState.Decision decision, long version) {
-    /** Whether the write has events of this append. Others only depend on its version. */
+    /**
+     * Whether the write contains events of this append.
+     */
     boolean isInTheWrite() {
       return decision instanceof StreamState.Append
           && !append.events().isEmpty()
           && !append.isTrial();
     }
 
-    /** Only if it had no effect, and is no part that has said "prepared" or heard its outcome. */
+    /**
+     * Whether the append can safely be executed again after the write has failed. That requires that it stored nothing. In a transaction, it also must not have voted "prepared" or received the decision yet.
+     */
     boolean canBeDecidedAnew(boolean nothingStored) {
       TransactionPart ownPart = append.part();
       if (ownPart != null && append.isInTransaction()) {
@@ -54,7 +53,9 @@ final class AppendGroup implements InFlight {
       return nothingStored || !isInTheWrite();
     }
 
-    /** Outside a transaction, an append with no events in the write is only told to try again. */
+    /**
+     * A plain append without events in the failed write is only told to try again.
+     */
     void fail(StreamReply.ToWrite reply) {
       deliver(isInTheWrite() || append.isInTransaction() ? reply : InFlight.NOT_CONFIRMED);
     }
@@ -70,7 +71,7 @@ final class AppendGroup implements InFlight {
 
   private final long baseVersion;
   private final long timestampMillis;
-  private final Duration partTimeout; // For a part's turn, and again for its decision.
+  private final Duration partTimeout; // In a transaction, limits the wait in the queue and that for the decision.
   private final Comparison comparison;
   private final List<RecordedEvent> events = new ArrayList<>();
   private final List<Answer> answers = new ArrayList<>();
@@ -79,7 +80,9 @@ final class AppendGroup implements InFlight {
   private @Nullable ConflictSearch search;
   private boolean needsRecentIds;
 
-  /** The part of a transaction that this write is; {@code null} if it is none. */
+  /**
+   * The stream's role in a transaction; {@code null} for a plain write.
+   */
   private @Nullable TransactionPart part;
 
   private AppendGroup(
@@ -148,7 +151,9 @@ final class AppendGroup implements InFlight {
     return true;
   }
 
-  /** A retry is decided by its earlier attempts, unless these have certainly stored nothing. */
+  /**
+   * A retry first checks whether an earlier attempt has stored its events.
+   */
   private StreamState.Decision decisionOf(
       PendingAppend append, EarlierAttempts earlier, StreamState state) {
     if (append.part() != null && append.part().isStale(partTimeout, System.nanoTime())) {
@@ -176,7 +181,9 @@ final class AppendGroup implements InFlight {
     return answers.isEmpty();
   }
 
-  /** The next append's search in storage. It may need this group's events, so write them first. */
+  /**
+   * The search in storage that the next append needs. This group must be written before it.
+   */
   Optional<ConflictSearch> search() {
     return Optional.ofNullable(search);
   }
@@ -195,12 +202,16 @@ final class AppendGroup implements InFlight {
     return events;
   }
 
-  /** Whether this write is a part of a transaction, and has come as far as the decision. */
+  /**
+   * Whether this write is in a transaction, and has voted "prepared" or received the decision.
+   */
   boolean isPrepared() {
     return part != null && part.hasBegun();
   }
 
-  /** Hears that a transaction is committed or aborted. False if this write is no part of it. */
+  /**
+   * Passes on a transaction's commit or abort. False if this write is not in that transaction.
+   */
   boolean decide(StreamCommand.EndTransaction decision) {
     return part != null && part.decide(decision);
   }
@@ -226,10 +237,10 @@ final class AppendGroup implements InFlight {
       } else if (answer.decision() instanceof StreamState.Refuse refuse) {
         answer.deliver(refuse.reply());
       } else if (answer.decision() instanceof StreamState.Untraceable untraceable) {
-        // A retry, of which the stream cannot tell whether an earlier attempt has stored it.
+        // The stream cannot tell whether an earlier attempt of this retry was stored.
         append.answer(new AttemptReply.Untraceable(untraceable.reason()));
       } else if (append.part() != null && append.isTrial()) {
-        append.part().fits(); // Answers that the part could be appended.
+        append.part().fits(); // Replies that the append would succeed.
       } else {
         answer.deliver(new StreamReply.Appended(answer.version(), timestampMillis));
       }
@@ -241,7 +252,9 @@ final class AppendGroup implements InFlight {
     answers.forEach(answer -> answer.fail(reply));
   }
 
-  /** Returns the appends without effect, to be searched and decided anew. Fails the others. */
+  /**
+   * After a takeover, returns the appends that can be executed again, and fails the others.
+   */
   @Override
   public List<PendingCommands.Pending> withdraw(StreamReply.ToWrite reply, boolean nothingStored) {
     List<PendingCommands.Pending> withdrawn = new ArrayList<>();
@@ -249,7 +262,7 @@ final class AppendGroup implements InFlight {
       if (!answer.canBeDecidedAnew(nothingStored)) {
         answer.fail(reply);
       } else if (part != null && part.overlapsLaterParts()) {
-        // It may hold later streams, so waiting for this one again could end in a deadlock.
+        // Its transaction may hold later streams, so waiting for this one again could deadlock.
         answer.append().answer(new AttemptReply.Displaced());
       } else {
         withdrawn.add(answer.append().withSearched(ConflictSearch.Result.NONE));

@@ -18,12 +18,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the calls that a node has in flight. Too many would all time out together, with unknown
- * outcomes. Further calls wait here, where they can still be refused with certainty, and begin in
- * their order. A call keeps its place in flight over its retries. Thread-safe.
+ * Limits how many calls a node has in flight, and queues the others in order of arrival. Thread-safe.
+ *
+ * <p>Without a limit, all calls of an overloaded node would time out together, and their callers could not know whether they were stored. A call that waits here has not been sent, so it can be refused with the certainty that nothing was stored. A call keeps its slot across its retries.
  */
 public final class CallQueue {
-  /** The memory of a call besides its events. */
+  /**
+   * The estimated memory of a call, not counting its events.
+   */
   private static final int CALL_BYTES = 2 << 10;
 
   private final NodeLimits limits;
@@ -89,7 +91,9 @@ public final class CallQueue {
     }
   }
 
-  /** Runs a query when its turn has come, and passes it the time that is left. */
+  /**
+   * Runs a query when a slot is free, and passes it the remaining time.
+   */
   public CompletionStage<SizedQuery.Answer> query(
       Function<Duration, CompletionStage<SizedQuery.Answer>> query) {
     Clocks.Moment called = clocks.now();
@@ -101,10 +105,9 @@ public final class CallQueue {
   }
 
   /**
-   * Runs a call when its turn has come.
-   *
-   * @param timeout of the whole call. One attempt needs a third of it; the call may wait the rest
-   * @param refused converts the reason why the call never begins
+   * Runs a call when a slot is free.
+   * @param timeout for the whole call. The call waits at most two thirds of it, which leaves time for one attempt
+   * @param refused makes the result of a call that is refused and never sent
    */
   public <R> CompletionStage<R> run(
       long eventBytes,
@@ -117,7 +120,7 @@ public final class CallQueue {
     synchronized (this) {
       refusal = refusalOf(next.size);
       if (refusal == null) {
-        hasTurn = turns.add(next); // If not, the end of an earlier call begins this one.
+        hasTurn = turns.add(next); // If false, end() starts it when a slot is free.
         bytes += next.size;
       }
     }
@@ -161,16 +164,18 @@ public final class CallQueue {
   }
 
   private synchronized StreamReply.@Nullable Overloaded refusalOf(long size) {
-    if (bytes > 0 && bytes + size > limits.maxCallBytes()) { // A lone call may have any size.
+    if (bytes > 0 && bytes + size > limits.maxCallBytes()) { // A single call may have any size.
       return tooManyBytes;
     }
-    synchronized (turns) { // The three answers must be of one moment.
+    synchronized (turns) { // Makes the three checks atomic.
       boolean hasRoom = turns.isFree() || turns.waiting() < limits.maxQueuedCalls() || isBurst();
       return hasRoom ? null : tooManyCalls;
     }
   }
 
-  /** A burst may exceed the queue's limit. Unlike in an overload, its oldest call is young. */
+  /**
+   * A short burst may exceed the queue's limit. It is one if the oldest waiting call is recent.
+   */
   private synchronized boolean isBurst() {
     Call<?> first = turns.firstWaiting();
     return first != null

@@ -9,23 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells the retry of a stored append from another append that reuses its ids. This keeps {@link
- * io.holdfast.internal.errors.Invariant#AT_MOST_ONCE} for callers that send an append again.
+ * Tells the retry of a stored append from a different append that reuses its event ids. The ids serve as idempotency keys: a retry gets "already appended", and any other reuse gets a conflict.
  *
- * <p>{@link StreamState} has worked out at which versions the append's events would be, had it been
- * stored. Here the events are compared with those that are there. The append is a retry if each
- * event is in its place, with the same id, type, content type and meaning of its payload. Metadata
- * is not compared, because a retry may have another trace or time in it.
+ * <p>The caller passes the stored events at the versions that the append's events would have. The append is a retry if each event is in its place, with the same id, type, content type and an equivalent payload. Metadata is not compared, because a retry may have another trace id or time.
  *
- * <p>The stream may have been truncated in the middle of the append. Then the kept events are proof
- * enough, because an append is stored whole. For example, an append of a, b, c expected version 4,
- * and the events up to 5 are deleted:
- *
- * <pre>
- *   version      5   6   7
- *   sent         a   b   c     1 is deleted,
- *   stored           b   c     so stored[j] must be sent[1 + j]
- * </pre>
+ * <p>The stream may have been truncated in the middle of the append. The remaining events are then proof enough, because an append is stored atomically. For example, an append of a, b, c expected version 4, and the events up to 5 are deleted. It is a retry if events 6 and 7 are b and c.
  */
 public final class Duplicates {
   /**
@@ -97,8 +85,7 @@ public final class Duplicates {
   }
 
   /**
-   * The number of the append's events that stood before the first kept event, if the append was
-   * stored.
+   * How many of the append's events have been deleted, assuming that it was stored.
    */
   private static int countDeleted(
       List<EventData> events, List<StreamReply.EventAt> stored, ExpectedVersion expected) {
@@ -109,7 +96,8 @@ public final class Duplicates {
     if (expected instanceof ExpectedVersion.Exactly exactly) {
       return Math.toIntExact(firstStored - exactly.version() - 1);
     }
-    // Without a version, the first stored id tells. At most firstStored - 1 events precede it.
+    // Without an exact version, locate the first stored id in the append. At most firstStored - 1
+    // events can precede it.
     String id = stored.get(0).event().data().id();
     for (int i = 0; i < events.size() && i < firstStored; i++) {
       if (events.get(i).id().equals(id)) {
@@ -119,7 +107,9 @@ public final class Duplicates {
     return 0;
   }
 
-  /** The whole append for the answer. Its deleted events appear as they were sent this time. */
+  /**
+   * All events of the append, for the reply. Deleted ones are taken from the retry itself.
+   */
   private static List<StreamReply.EventAt> withDeleted(
       List<EventData> deleted, List<StreamReply.EventAt> stored, int kept) {
     RecordedEvent firstStored = stored.get(0).event();

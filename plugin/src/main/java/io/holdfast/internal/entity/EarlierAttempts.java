@@ -10,15 +10,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Finds out whether an unanswered attempt has already stored the events of its retry. {@link
- * AppendGroup} asks before it decides an append. A retry names the <em>ticket</em> of each such
- * attempt, which has a version that the stream had reached before that attempt.
+ * Checks whether an earlier attempt of an append, which got no reply, has already stored the events that its retry brings. Without this check, they could be stored twice.
  *
- * <p>Such events lie after the version of that attempt's ticket. An exact expected version says
- * where; otherwise the id of the last event is looked up. For example, two events with a ticket of
- * version 7 end at version 9 or later. If the recent ids reach back to 9 and lack that id, nothing
- * was stored. If they begin later, the outcome stays unknown: the retry is <em>untraceable</em>.
- * Unlike {@link StreamState#decide}, this also counts events that {@code maxCount} hides.
+ * <p>The retry carries a version that the stream had reached before its earlier attempts, so their events can only lie after that version. An exact expected version says precisely where. Otherwise the id of the last event is looked up among the stream's recent ids.
+ *
+ * <p>For example, an append of two events was first sent at version 7, so it ends at version 9 or later. If the recent ids reach back to 9 and lack its last id, nothing was stored. If they do not reach back that far, the retry is <em>untraceable</em>: its outcome stays unknown. Unlike {@link StreamState#decide}, this check also counts events that {@code maxCount} hides.
  */
 record EarlierAttempts(
     StreamState stream, List<EventData> events, ExpectedVersion expected, Unanswered earlier) {
@@ -54,11 +50,13 @@ record EarlierAttempts(
       return OptionalLong.of(exactly.version());
     }
     return expected instanceof ExpectedVersion.NoStream && stream.deletedTo() == 0
-        ? OptionalLong.of(0) // Only without a deletion, since a deleted stream meets NoStream, too.
+        ? OptionalLong.of(0) // A deleted stream also meets NoStream, at any version.
         : OptionalLong.empty();
   }
 
-  /** Whether the events of an earlier attempt fit between its ticket and the stream's end. */
+  /**
+   * Whether the stream has grown enough since the earlier attempts to contain their events.
+   */
   private boolean mayBeStored() {
     if (earlier.isEmpty() || events.isEmpty()) {
       return false;

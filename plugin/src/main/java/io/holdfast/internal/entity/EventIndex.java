@@ -15,12 +15,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the condition "no event matches this query" in memory, as far as it can. Not thread-safe.
+ * An in-memory index of one stream's event types and tags. It checks an append's condition "no event matches this query" without reading storage, where it can. Not thread-safe.
  *
- * <p>It knows the last version of each <em>name</em>, which is a type or a tag. If type T last
- * occurred at version 90 and tag x at 40, no event above 40 has both. It also knows the most recent
- * events, among which it can {@link #find} a match. Both memories begin empty and are limited.
- * {@link ConflictSearch} reads older events, and adds the names that it sees.
+ * <p>Types and tags are both called names here. The index maps each name to the last version at which it occurred. If type T last occurred at version 90 and tag x at 40, no event above 40 has both. The index also keeps the most recent events, among which it can {@link #find} a match.
+ *
+ * <p>Both structures start empty and are bounded. For older events, a {@link ConflictSearch} reads storage, and its findings are added here.
  */
 final class EventIndex {
   /** How many names, and how many recent events, an index remembers. */
@@ -51,7 +50,9 @@ final class EventIndex {
   /** Names that are not in the map do not occur above this version. */
   private long namesKnownAbove;
 
-  /** The recent events; the one at version n has the index n modulo the length. */
+  /**
+   * A ring buffer of the recent events, indexed by version modulo its length.
+   */
   private final @Nullable Entry[] recent;
 
   private final long versionAtStart;
@@ -98,12 +99,16 @@ final class EventIndex {
     }
   }
 
-  /** A condition concerns the events above this version. If that is old, names are kept longer. */
+  /**
+   * Notes that a condition looks above this version. If that is old, old names are kept from now on.
+   */
   void askedAbove(long above) {
     keepsOldNames |= !isRecent(above);
   }
 
-  /** Adds the names of a search, which knows those above its {@code namesAbove} up to its end. */
+  /**
+   * Extends the index backwards with the names that a search has seen, if that leaves no gap.
+   */
   void addOlder(ConflictSearch search) {
     boolean leavesGap = search.to() < namesKnownAbove;
     boolean reachesFurtherBack = search.namesAbove() < namesKnownAbove;

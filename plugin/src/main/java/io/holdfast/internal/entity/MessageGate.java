@@ -18,10 +18,9 @@ import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the application's messages for streams to the shard region, in order, if the {@link
- * Agreement} lets this node send. Otherwise it answers them as unavailable. It keeps them until the
- * node has joined its cluster, because the region would deliver them to whichever members it then
- * finds. Thread-safe.
+ * Guards the messages that an application sends directly to streams' actors, without the event store's API. It rejects invalid appends, and forwards all other messages to the shard region in order. Thread-safe.
+ *
+ * <p>A node may send only if its settings agree with those of its cluster, which {@link Agreement} checks. Otherwise messages are answered as unavailable. Until the node has joined, they are buffered here, because the region would deliver them without that check.
  */
 final class MessageGate {
   private static final Duration JOIN_POLL = Duration.ofMillis(50);
@@ -51,8 +50,7 @@ final class MessageGate {
   }
 
   /**
-   * Takes the region's place. It has no mailbox, so a later call of the event store overtakes no
-   * message.
+   * A reference to use instead of the region. It has no mailbox, so a later call of the event store cannot overtake a message.
    */
   static ActorRef before(
       ActorRef region,
@@ -71,8 +69,7 @@ final class MessageGate {
   }
 
   /**
-   * The network would drop an append that is too large or not Unicode, without a reply. And only
-   * this node has the sender's serializers.
+   * Validates an append on the sender's node. Only this node has the sender's serializers, and remoting would silently drop an append that is too large or not valid Unicode.
    */
   private boolean rejectIfInvalid(ShardingEnvelope<?> envelope) {
     PendingAppend append;

@@ -14,8 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The appends and changes that wait while a write is in flight, in order of arrival. Their number
- * and their bytes are limited.
+ * The queue of a stream's actor: the appends and changes that wait while a write is in flight, in order of arrival. Their number and total size are limited, so that an overloaded stream refuses commands instead of exhausting the heap. Not thread-safe.
  */
 final class PendingCommands {
   sealed interface Pending permits PendingAppend, PendingChange {
@@ -23,10 +22,14 @@ final class PendingCommands {
 
     ActorRef<?> replyTo();
 
-    /** {@code null} if the command is a message of an actor, or comes from an earlier release. */
+    /**
+     * The header that makes retries safe. {@code null} if an application's actor sent the command directly, or a node of an earlier release.
+     */
     @Nullable Stamp stamp();
 
-    /** Answers a command that has a stamp. */
+    /**
+     * Sends a reply of the retry protocol. Only for a command that has a stamp.
+     */
     default void answer(AttemptReply reply) {
       replyTo().<Object>unsafeUpcast().tell(reply);
     }
@@ -41,7 +44,7 @@ final class PendingCommands {
   private final ArrayDeque<Pending> queue = new ArrayDeque<>(1);
 
   /**
-   * Appends that wait for a {@link ConflictSearch} while others pass. They count for the limits.
+   * Appends that wait for a search in storage, while others overtake them. The limits count them.
    */
   private final ArrayDeque<Pending> deferred = new ArrayDeque<>(0);
 
@@ -50,7 +53,9 @@ final class PendingCommands {
   private final String configSection;
   private long bytes;
 
-  /** Whether the commands are having their second chance; see {@link #decideAnew}. */
+  /**
+   * Whether the commands have been queued again once already; see {@link #requeue}.
+   */
   private boolean isSecondChance;
 
   PendingCommands(int maxAppends, int maxBytes, String configSection) {
@@ -105,7 +110,9 @@ final class PendingCommands {
     return queue.isEmpty();
   }
 
-  /** Lets the commands after the first one overtake it, until {@link #resume}. */
+  /**
+   * Sets the first command aside until {@link #resume}, so that later ones overtake it.
+   */
   void defer() {
     deferred.add(queue.remove());
   }
@@ -127,9 +134,7 @@ final class PendingCommands {
   }
 
   /**
-   * Queues commands again after another node has taken the stream. Two live owners could take it
-   * from each other for ever, so a command without a stamp is refused the second time in a row. An
-   * attempt needs no such limit: it ends when its sender stops waiting.
+   * Puts commands back at the head of the queue after another node has taken the stream. Two live nodes could take it from each other for ever, so a command without a stamp is refused the second time in a row. A command with a stamp needs no such limit: it ends when its sender stops waiting.
    */
   void decideAnew(List<Pending> withdrawn, StreamReply.ToWrite refusal) {
     Deque<Pending> lastFirst = new ArrayDeque<>();
@@ -144,7 +149,9 @@ final class PendingCommands {
     isSecondChance = !isSecondChance; // After the refusals, new commands get two chances again.
   }
 
-  /** Restarts the count of {@link #decideAnew}: a request has not found the stream taken. */
+  /**
+   * Resets the count of {@link #requeue}, after a request that ended without a takeover.
+   */
   void endContest() {
     isSecondChance = false;
   }

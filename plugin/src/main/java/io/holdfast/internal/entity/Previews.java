@@ -9,8 +9,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Sends the probable answer to the {@link SizedQuery queries} that wait for one request to the
- * journal. Their callers read the events while that request runs. Thread-safe.
+ * Saves readers a round trip. While a stream's actor confirms its version with the journal, this class sends the probable answer, a <em>preview</em>, to the waiting {@link SizedQuery queries}. Their callers start to read the events at once. They use those events only if the final answer says that the preview was <em>settled</em>: no takeover could remove its events any more. One instance serves one journal request. Thread-safe.
  */
 record Previews(List<Receiver> receivers) implements OwnerRequest.PreviewListener {
   /** A query that wants a preview. */
@@ -27,7 +26,9 @@ record Previews(List<Receiver> receivers) implements OwnerRequest.PreviewListene
     }
   }
 
-  /** Acknowledged events are settled, even if the stream has been taken over. */
+  /**
+   * Sends a preview of acknowledged events. Those are settled even if the stream was taken over.
+   */
   void showAcknowledged(StreamReply.Info info, SizeBound sizes) {
     confirm();
     send(info, sizes);

@@ -13,12 +13,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves replies from the few threads of the streams to those that run the callbacks of
- * applications. The replies of one stream keep their order, and a slow callback delays no other
- * stream.
+ * Moves replies from the few threads that run the streams' actors to the threads that run the application's callbacks, which may be slow. The replies of one stream keep their order, and a slow callback delays no other stream. Thread-safe.
  *
- * <p>Replies come in bursts, because one row of the log acknowledges many appends. A burst is
- * handed over at once: waking a thread for each reply costs more than the reply. Thread-safe.
+ * <p>Replies come in bursts, because one write to Cassandra acknowledges many appends. A burst is handed over as a whole: waking a thread for each reply would cost more than the reply itself.
  */
 final class ReplyDelivery {
   private final class StreamQueue implements Runnable {

@@ -51,15 +51,14 @@ import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrateg
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of a cluster, on the caller's node. Writes and queries go to their entities, through
- * {@link StreamRequests}. Events, snapshots and keys are read directly from Cassandra. No other
- * class of this package may use Cassandra, so the checks of readiness are here, too.
+ * The caller's access to streams in a cluster. Each stream has one actor, which Cluster Sharding places on some node. Writes and queries for a stream's version go to that actor, through {@link StreamRequests}. Events, snapshots and encryption keys are read directly from Cassandra. This is the only class of its package that may use Cassandra, so the node's readiness checks are here, too.
  *
- * <p>A write here is one attempt of a {@link Call}. If its effect stays open, {@code mayAct}
- * records its ticket in the call, so that the retry can shut it out.
+ * <p>Each write method sends one attempt; the caller does the retrying. An attempt carries a {@link Ticket}, a token that the stream can invalidate. If an attempt's outcome is uncertain, its ticket is recorded in the {@link Call}. The retry then asks the stream to invalidate that ticket, so that at most one attempt takes effect.
  */
 public final class ShardedStreams implements Streams {
-  /** The attempts of a query that share the read timeout. */
+  /**
+   * A query divides the read timeout among this many attempts.
+   */
   private static final int QUERY_ATTEMPTS = 3;
 
   private static final Duration BASE_PROBE_TIMEOUT = Duration.ofMillis(400);
@@ -76,8 +75,7 @@ public final class ShardedStreams implements Streams {
   private final Duration readTimeout;
 
   /**
-   * @param machineClock gives the time at which event ids were generated, for nodes of earlier
-   *     releases. The store's clock may stand still
+   * @param machineClock gives the time at which event ids were generated, which nodes of earlier releases need. The store's own clock is unsuitable, because an application may freeze it
    */
   public ShardedStreams(StreamHost host, EventStoreSettings settings, InstantSource machineClock) {
     this.host = host;
@@ -102,7 +100,7 @@ public final class ShardedStreams implements Streams {
     OptionalLong idsMadeAt = nowIfFresh(freshIds);
     AttemptSender.Wanted usableTickets =
         PendingAppend.createsStream(events, expectedVersion)
-            ? AttemptSender.Wanted.ANY_OR_FIRST // It need not ask a new stream for a ticket.
+            ? AttemptSender.Wanted.ANY_OR_FIRST // Saves the round trip for a ticket.
             : AttemptSender.Wanted.ANY;
     return requests.attempt(
         streamId,
@@ -136,8 +134,7 @@ public final class ShardedStreams implements Streams {
   }
 
   /**
-   * Waits for tables that are being created, and never fails. A call has time for three attempts,
-   * but a transaction asks its streams only once. So it can spend the time of two attempts here.
+   * Waits while the node is still creating tables, and never fails. The call's timeout allows three attempts, but a transaction needs only one, so it may wait here for the time of two.
    */
   private CompletionStage<Void> awaitTables() {
     Duration twoThirds = attemptTimeout.multipliedBy(2);
@@ -147,16 +144,22 @@ public final class ShardedStreams implements Streams {
             .handle((tables, failure) -> null);
   }
 
-  /** A prepared stream, and the route by which it was reached. */
+  /**
+   * A participant of a transaction that has prepared, and the route by which it was reached.
+   */
   private record RoutedStream(String streamId, Route route) {}
 
-  /** Sends the requests of one transaction: prepare each part, decide, and tell the streams. */
+  /**
+   * Sends the requests of one two-phase commit, which {@link StreamTransaction} coordinates: prepare each participating stream, store the decision, and tell the participants.
+   */
   private final class TransactionAccess implements StreamTransaction.Access {
     private final OptionalLong idsMadeAt;
     private final Call call;
     private final long beganNanos = System.nanoTime();
 
-    /** By stream. The call records them only at the commit: before it, no part can take effect. */
+    /**
+     * By stream id. They are added to the call only at the commit; until then nothing takes effect.
+     */
     private final Map<String, Ticket> tickets = new ConcurrentHashMap<>();
 
     private final Map<ActorRef<StreamCommand>, RoutedStream> waiting = new ConcurrentHashMap<>();
@@ -182,7 +185,7 @@ public final class ShardedStreams implements Streams {
                   reserved -> onReserved.run());
       Duration probeTimeout = transaction.isPresent() ? probeTimeout() : null;
       holdsStream =
-          transaction.isPresent(); // The next part follows only if this one has its stream.
+          transaction.isPresent(); // Later participants are asked while this one is held.
       RoutedStream target = new RoutedStream(part.streamId(), failover.routeOf(part.streamId()));
       CompletableFuture<StreamReply.ToPrepare> answer =
           requests.attempt(
@@ -204,7 +207,7 @@ public final class ShardedStreams implements Streams {
       return answer.whenComplete(
           (reply, failure) -> {
             if (reply instanceof StreamReply.Prepared prepared && prepared.stream() != null) {
-              waiting.put(prepared.stream(), target); // The reply to a trial names no stream.
+              waiting.put(prepared.stream(), target); // A dry run's reply names no stream.
             } else if (failure != null && Stages.unwrap(failure) instanceof ReroutedException e) {
               rerouted = e;
             }
@@ -212,16 +215,17 @@ public final class ShardedStreams implements Streams {
     }
 
     /**
-     * How long the next part waits for an unresponsive shard. A prepared stream holds up the
-     * hand-off of its shard, and the next part may wait for just that hand-off. So from the second
-     * part on, the wait is limited. The limit grows with the time spent so far, to allow for a slow
-     * node.
+     * How long the next participant's shard may be unresponsive; null for no limit.
+     *
+     * <p>A prepared stream blocks the hand-off of its shard to another node, and the next participant may be waiting for that very hand-off. The limit breaks this deadlock. It grows with the time spent so far, to allow for a slow node.
      */
     private @Nullable Duration probeTimeout() {
       return holdsStream ? BASE_PROBE_TIMEOUT.plusNanos(System.nanoTime() - beganNanos) : null;
     }
 
-    /** Frees a stream that was prepared after the transaction had given its part up. */
+    /**
+     * Releases a stream whose "prepared" arrived after the coordinator had stopped waiting for it.
+     */
     private void release(UUID transaction, Object reply) {
       if (reply instanceof StreamReply.Prepared prepared && prepared.stream() != null) {
         ActorRef<StreamCommand> stream = prepared.stream();
@@ -234,7 +238,9 @@ public final class ShardedStreams implements Streams {
       }
     }
 
-    /** Turns a refusal that a moved stream has caused into a failure, which the caller retries. */
+    /**
+     * If a stream refused because it has moved to another node, fails so that the caller retries.
+     */
     CompletionStage<Map<String, StreamReply.ToAppend>> unlessRerouted(
         Map<String, StreamReply.ToAppend> replies) {
       ReroutedException failure = rerouted;
@@ -245,9 +251,7 @@ public final class ShardedStreams implements Streams {
     }
 
     /**
-     * Aborts instead of committing if the caller has had its timeout: it may since have read a
-     * stream without the events, which must not appear later. A timeout after this check does no
-     * harm. All parts are stored, so a linearizable read waits for the decision, or makes it.
+     * Stores the decision. A commit becomes an abort if the caller has already timed out: it may since have read a stream without the events, so they must not appear later. A timeout after this check is harmless. All participants have stored their events by then, so a linearizable read waits for the decision, or makes it.
      */
     @Override
     public CompletionStage<Boolean> decide(UUID transaction, boolean commit) {
@@ -282,7 +286,8 @@ public final class ShardedStreams implements Streams {
         streamId,
         StreamReply.ToChange.class,
         replyTo -> new StreamCommand.Change(change, expectedVersion, replyTo),
-        // Changes have no ids. With an old ticket, a retry could mistake another one for its own.
+        // A change has no id. With an old ticket, its retry could take another call's change for
+        // its own.
         new StreamRequests.Write(
             call,
             /* events= */ 0,
@@ -334,12 +339,14 @@ public final class ShardedStreams implements Streams {
         .whenComplete(
             (answer, failure) -> {
               if (previewTo != null && (failure != null || !answer.isPreviewSettled())) {
-                StreamRequests.dismiss(previewTo); // It may have got no preview.
+                StreamRequests.dismiss(previewTo); // No preview may ever come.
               }
             });
   }
 
-  /** Returns the stream's version. Without an answer it returns 0: the lock is only advisory. */
+  /**
+   * Takes or releases the advisory lock. Returns the stream's version, or 0 without an answer.
+   */
   @Override
   public CompletionStage<Long> lock(String streamId, long owner, boolean wanted, Duration timeout) {
     return requests
@@ -397,7 +404,7 @@ public final class ShardedStreams implements Streams {
       return CompletableFuture.failedFuture(
           new IllegalStateException(storage.fitness().refusal().orElse(null)));
     } else if (storage.fitness().refusal(Access.STREAM_WRITE, Fitness.ANY_STREAM).isPresent()) {
-      return fromStorage(admitAnyStream()) // The finding may just have ended.
+      return fromStorage(admitAnyStream()) // The problem may just have been resolved.
           .exceptionally(
               refusal -> {
                 throw new IllegalStateException(Stages.unwrap(refusal).getMessage());
@@ -445,7 +452,7 @@ public final class ShardedStreams implements Streams {
   }
 
   /**
-   * Completes if this node is admitted, is fit, and reaches Cassandra. Waits only during its start.
+   * Completes if this node may host streams: it has passed its checks, and reaches Cassandra.
    */
   static CompletionStage<Void> mayHost(ActorSystem<?> system, EventStoreSettings settings) {
     CassandraStorage storage = CassandraStorage.of(system, settings.store());

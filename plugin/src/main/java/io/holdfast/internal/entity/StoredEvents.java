@@ -18,17 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The reads of stored events that a stream's actor needs. The actor keeps no events in memory, and
- * must not block, so all of them are asynchronous:
- *
+ * The reads of stored events that a stream's actor needs. The actor keeps no events in memory, and must not block, so all of them are asynchronous:
  * <ul>
- *   <li>{@link #read} and {@link #compare} answer the caller themselves, while the actor goes on;
- *   <li>{@link #readRecent}, {@link #search} and {@link #expired} return facts for the actor's next
- *       decision.
+ * <li>{@link #read} and {@link #compare} answer the caller themselves, while the actor goes on;
+ * <li>{@link #readRecent}, {@link #search} and {@link #expired} return facts for the actor's next decision.
  * </ul>
  *
- * <p>Each read ends at a version that the actor has acknowledged. Those events are settled, so the
- * read needs no check of the last batch. But a deletion may overtake it.
+ * <p>Each read ends at a version that the actor has acknowledged, so no takeover can remove its events. A concurrent deletion can, however.
  */
 final class StoredEvents {
   /** Commands wait while the actor searches for expired events, so one search ends here. */
@@ -89,7 +85,9 @@ final class StoredEvents {
             });
   }
 
-  /** Answers an append that may be a retry, from the events at the versions that it would have. */
+  /**
+   * Answers a possible duplicate, by comparing it with the events stored where its own would be.
+   */
   void compare(PendingAppend append, StreamState.Compare retry, long streamVersion) {
     int count = append.events().size();
     long last = Math.min(retry.fromVersion() + count - 1, streamVersion);
@@ -124,7 +122,9 @@ final class StoredEvents {
         retry.otherwise()); // the answer if none of the events is stored there
   }
 
-  /** Shows the search the events in its range, until one matches. It keeps the result itself. */
+  /**
+   * Passes the events in the search's range to it, until one matches. The search keeps the result.
+   */
   CompletionStage<Void> search(ConflictSearch search) {
     return environment.reader().visit(streamId, search.above() + 1, search.to(), search::visit);
   }
@@ -186,7 +186,9 @@ final class StoredEvents {
     static final Expired NONE = new Expired(0, /* more= */ false);
   }
 
-  /** Finds a part of the expired events. Nobody waits for the rest, so the next call finds it. */
+  /**
+   * Finds the oldest expired events, up to a limit. The next call finds more.
+   */
   CompletionStage<Expired> expired(StreamReply.Info info) {
     long oldest = KeptEvents.oldestMillis(info.metadata(), environment.clock().instant());
     long last = Math.min(info.version(), info.deletedTo() + MAX_SKIPPED);
@@ -199,7 +201,9 @@ final class StoredEvents {
         .thenCompose(next -> expiredFrom(next, info.version(), oldest));
   }
 
-  /** Goes on for one page. All events before {@code from} are expired or deleted. */
+  /**
+   * Reads one more page. All events before {@code from} are expired or deleted.
+   */
   private CompletionStage<Expired> expiredFrom(long from, long to, long oldest) {
     var kept = StreamReader.Range.of(from, to, /* reverse= */ false);
     long maxBytes = environment.settings().readBytes().page();

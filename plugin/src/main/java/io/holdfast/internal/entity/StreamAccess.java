@@ -31,16 +31,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells whether this node can reach streams; fails open answers when the system ends. Thread-safe.
+ * Tracks whether this node can send requests to streams: not yet while it joins its cluster, and no longer once it has shut down. Thread-safe.
  *
- * <p>Sharding buffers messages until the node has joined a cluster whose shard coordinator answers,
- * and drops them when the node leaves. Requests that wait here instead have certainly not been
- * sent. A node that shuts down reaches streams through another host until its calls have ceased.
+ * <p>Cluster Sharding buffers messages until the node has joined and the shard coordinator answers, and drops them if the node leaves. Their senders would never learn the outcome. So requests wait for this class instead, and can be refused with the certainty that they were not sent.
+ *
+ * <p>During a shutdown, the node still reaches streams through another host until its own calls have ceased. When the actor system terminates, this class fails the replies that are still awaited.
  */
 final class StreamAccess {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
-  /** Calls have ceased after this pause. A shorter one may lie between two calls of a command. */
+  /**
+   * Calls count as ceased after this pause. A shorter one may occur within one command.
+   */
   private static final Duration QUIET = Duration.ofMillis(500);
 
   private static final long MAX_SHUTDOWN_WAIT_NANOS = Duration.ofSeconds(3).toNanos();
@@ -83,7 +85,9 @@ final class StreamAccess {
     this.settings = settings;
   }
 
-  /** Opens when the region knows a host of streams, and ends in the steps of the shutdown. */
+  /**
+   * Creates the access. It opens when the shard region knows a host, and ends in the shutdown.
+   */
   static StreamAccess to(
       ActorRef region,
       Handoffs handoffs,
@@ -128,7 +132,9 @@ final class StreamAccess {
         || status == MemberStatus.exiting();
   }
 
-  /** Checks both waits: first for the cluster, then for a host of streams. */
+  /**
+   * Starts refusing requests if joining the cluster, or then finding a host, has timed out.
+   */
   private void refuseIfOverdue(long beganNanos, long joinedNanos) {
     if (!hasJoined() && hasTimedOut(beganNanos)) {
       isJoinOverdue = true;
@@ -219,7 +225,9 @@ final class StreamAccess {
     return state == State.ENDED || systemEnd.hasCome();
   }
 
-  /** Completes when requests are sent or refused. */
+  /**
+   * Completes when requests need not wait any more: they are either sent or refused.
+   */
   CompletableFuture<Void> decided() {
     if (isJoinOverdue && hasJoined()) {
       waitAgain();
@@ -240,19 +248,25 @@ final class StreamAccess {
     return reason;
   }
 
-  /** Fails the answer when the actor system ends, because its timeout ends with the system. */
+  /**
+   * Fails the answer if the actor system terminates, because its timeout would then never fire.
+   */
   <T> CompletableFuture<T> untilEnd(CompletableFuture<T> answer) {
     return systemEnd.guard(answer);
   }
 
-  /** Passes the failure of {@link #untilEnd} when the actor system ends. */
+  /**
+   * Runs the action when the actor system terminates, with the failure of {@link #untilEnd}.
+   */
   void onSystemEnd(Consumer<Throwable> action) {
     var unused =
         untilEnd(new CompletableFuture<Void>())
             .whenComplete((never, failure) -> action.accept(failure));
   }
 
-  /** Asks a shard region for the regions that it knows, until it knows one, and notices its end. */
+  /**
+   * Polls the local shard region until it knows a host of streams, and notices when it stops.
+   */
   private final class RegionWatch extends AbstractBehavior<Object> {
     private final TimerScheduler<Object> timers;
     private final ActorRef region;

@@ -54,34 +54,17 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The persistent actor of one stream. It orders the stream's appends and checks their expected
- * versions against its own state.
+ * The actor of one stream. It serializes all writes to the stream, checks their expected versions, and answers queries for the current version. {@link StreamState} has the rules for single commands, and {@link StreamPhase} lists the actor's states.
  *
- * <p>The actor gets the version and the stream's properties from the journal, without replaying
- * events. It reads the ids of recent events when an append first needs them. {@link StreamState}
- * makes the decisions. At most one request to the journal is in flight. Commands that arrive in the
- * meantime wait in a bounded queue, and appends share the next write. No answer is based on a
- * version that has not been acknowledged.
+ * <p><b>Loading.</b> The actor replays no events. It gets the version and the stream's properties from the journal, and reads the ids of recent events only when an append needs them to detect duplicates. Queries alone leave the stream with the node that owns it. The first command <em>claims</em> it, which makes this node the owner.
  *
- * <p>A part of a transaction is a write that ends when the transaction is decided. Until then,
- * appends, changes and linearizable queries wait, and the actor does not stop.
+ * <p><b>Writing.</b> At most one request to the journal is in flight. Commands that arrive meanwhile wait in a bounded queue, and waiting appends share the next write. Before a command is executed, {@link Admission} checks that it is not a delayed attempt that a retry has replaced. No reply is based on a write that has not been acknowledged.
  *
- * <p>Another node may take the stream over without this actor noticing. A linearizable query or a
- * conflict is therefore answered only after a request has succeeded that began after it arrived.
- * This is a write, a recovery or, if neither is needed, a check that this node still owns the
- * stream. Queries with the consistency {@code OWNER} are answered immediately.
+ * <p><b>Transactions.</b> A write in a transaction lasts until the commit or abort. Meanwhile appends, changes and linearizable queries wait, and the actor does not stop.
  *
- * <p>Queries alone do not take a stream from another writer: the journal <em>looks</em>, that is,
- * reads its state for them. The first command claims it. {@link StreamPhase} has the actor's
- * states, and {@link #next} decides what follows an idle one.
+ * <p><b>Takeovers.</b> Another node may take the stream over without this actor noticing. So a linearizable query or a conflict is answered only after a journal request has succeeded that began after it arrived: a write, a recovery, or else a plain check of the ownership. Queries with the consistency {@code OWNER} are answered immediately.
  *
- * <p>After a failed request the version is unknown, and only the journal knows it. The next command
- * starts a recovery, and waiting commands wait for it. If the recovery fails, the waiting commands
- * are refused. If the request failed because another owner had taken the stream, as a stand-in
- * does, its commands that had no effect wait for the recovery, too.
- *
- * <p>An event store sends its commands as {@link Attempt}s. Each passes the {@link Admission} when
- * its turn has come.
+ * <p><b>Failures.</b> After a failed request, only the journal knows the version. The next command starts a recovery. If that fails, the waiting commands are refused. If the request failed because of a takeover, those of its commands that had no effect are queued again.
  */
 final class StreamEntity extends AbstractBehavior<Object> {
   /**
@@ -109,7 +92,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private static final Duration CUT_OFF_POLL = Duration.ofMillis(100);
 
-  /** This node may be in contact with the cluster again. */
+  /**
+   * A timer message: check whether this node is in contact with the cluster again.
+   */
   private enum CheckContact implements NoSerializationVerificationNeeded {
     INSTANCE
   }
@@ -127,7 +112,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private final Environment environment;
   private final String streamId;
 
-  /** {@code null} for a stand-in. */
+  /**
+   * {@code null} for a stand-in, which serves the stream outside Cluster Sharding in a failover.
+   */
   private final org.apache.pekko.actor.typed.@Nullable ActorRef<ClusterSharding.ShardCommand> shard;
 
   private final StreamJournal journal;
@@ -174,7 +161,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     }
     var previous = environment.local().enter(streamId, context.getSelf().narrow());
     if (previous != null) {
-      // Both share the node's writer, so the fence cannot keep them apart. This one waits.
+      // Both actors write under the same identity, so storage cannot tell them apart. Wait.
       phase = new Following();
       context.watchWith(previous, PreviousStopped.INSTANCE);
       previous.tell(StreamCommand.Stop.INSTANCE);
@@ -192,7 +179,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   @Override
   public Receive<Object> createReceive() {
-    // A builder would make some forty objects for each stream, and pass over them for each message.
+    // A ReceiveBuilder would allocate some forty objects per stream, and scan them per message.
     return new Receive<>() {
       @Override
       public Behavior<Object> receiveMessage(Object message) {
@@ -208,12 +195,12 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private Behavior<Object> onMessage(Object message) {
     if (message instanceof Attempt attempt) {
-      if (!attempt.stamp().earlier().isEmpty()) { // It names unanswered attempts.
+      if (!attempt.stamp().earlier().isEmpty()) { // It follows attempts that got no reply.
         keepEventsForRetries();
       }
       return onCommand(attempt.command(), attempt);
     } else if (message instanceof OwnerAnswer answer) {
-      return journal.isEndedBy(answer) ? enter(afterAnswer(answer)) : this; // It may come too late.
+      return journal.isEndedBy(answer) ? enter(afterAnswer(answer)) : this; // Ignores stale answers.
     } else if (message instanceof StreamCommand.EndTransaction decision) {
       return onEndTransaction(decision);
     } else if (message instanceof SizedQuery query) {
@@ -237,8 +224,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (message instanceof SearchEnded searched) {
       return onSearchEnded(searched);
     } else if (message instanceof StreamCommand.Stop) {
-      stopping = true; // Accepted commands are still written. The shard delivers no more of them.
-      // Without Cassandra, each of them would hold up the shard's move until its timeout.
+      stopping = true; // Accepted commands are still written, and the shard delivers no new ones. But if Cassandra is unreachable, stop at once: each command would delay the shard's move until its timeout.
       return phase instanceof Busy && environment.contact().isLost()
           ? Behaviors.stopped()
           : proceed();
@@ -280,7 +266,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return lock;
   }
 
-  /** A retry must see the events of earlier attempts to get a definite answer. */
+  /**
+   * Postpones retention, because a retry must be able to find the events of earlier attempts.
+   */
   private void keepEventsForRetries() {
     retention.postpone(environment.settings().appendTryTimeout());
   }
@@ -300,7 +288,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return proceed();
   }
 
-  /** The decision does not wait for its turn: the write that is in flight waits for it. */
+  /**
+   * A commit or abort bypasses the queue, because the write in flight is waiting for it.
+   */
   private Behavior<Object> onEndTransaction(StreamCommand.EndTransaction decision) {
     if (phase instanceof Writing writing
         && writing.request() instanceof AppendGroup group
@@ -327,7 +317,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return enter(phase);
   }
 
-  /** Makes a transition, and goes on until the actor must wait. */
+  /**
+   * Enters a phase, and then processes waiting work until the actor must wait for something.
+   */
   private Behavior<Object> enter(StreamPhase reached) {
     phase = reached;
     if ((phase instanceof Owning || phase instanceof Watching) && isRetentionDue()) {
@@ -349,7 +341,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return !pending.isEmpty() || !questions.isEmpty();
   }
 
-  /** Waiting commands and the pages of a long search for expired events take turns. */
+  /**
+   * Whether to delete old events now. A long search for them alternates with waiting commands.
+   */
   private boolean isRetentionDue() {
     return !stopping
         && retention.isDue(acknowledged, environment.clock().instant())
@@ -366,31 +360,33 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if (!isLostToOtherSide) {
       return pending.isEmpty() ? look() : claim();
     } else if (environment.local().staysCutOff()) {
-      // The stream is not taken back, because the other side would lose it again.
+      // Do not take the stream back: that would disturb the side that survives the partition.
       refuseWaiting(CUT_OFF);
       return phase;
     }
     getContext().scheduleOnce(CUT_OFF_POLL, getContext().getSelf(), CheckContact.INSTANCE);
-    return new CutOff(); // It may only be waking from a pause, so its commands wait.
+    return new CutOff(); // The node may only be waking from a pause, so commands wait.
   }
 
-  /** The owner's next step. A <em>look ahead</em> is a request that only confirms the ownership. */
+  /**
+   * Starts the next request of an idle actor that owns its stream.
+   */
   private StreamPhase serve(boolean hasLookedAhead) {
     assert stream.info().equals(acknowledged)
         : TRUE_ANSWERS.violated("commands are decided on the acknowledged state", streamId);
     PendingCommands.Pending first = pending.peek();
     if (first instanceof PendingChange change && change.needsConfirmedTicket() && !hasLookedAhead) {
-      return lookAhead(); // A change stores no id, so its retry needs the true version.
+      return lookAhead(); // A change has no id, so its retry relies on a confirmed version.
     }
     Admission.Verdict verdict = first == null ? Admission.Verdict.DECIDE : admit(first);
-    if (verdict == Admission.Verdict.RETURN) { // The sender needs a ticket of the present term.
+    if (verdict == Admission.Verdict.RETURN) { // Its ticket is missing or outdated.
       requireNonNull(pending.poll())
           .answer(new AttemptReply.Returned(admission.ticket(acknowledged)));
       return new Owning(/* hasLookedAhead= */ false);
-    } else if (verdict == Admission.Verdict.CREATE_STREAM) { // Only an owner may decide a retry.
+    } else if (verdict == Admission.Verdict.CREATE_STREAM) { // Only an owner may execute a retry.
       return send(ChangeInFlight.creation(stream));
     } else if (first != null && !hasLookedAhead && environment.local().isCutOff()) {
-      // A stand-in may have the stream. A write would find that out too late for a definite answer.
+      // Another node may have taken the stream. A write would then end with an unknown outcome.
       return lookAhead();
     } else if (first instanceof PendingChange change) {
       pending.poll();
@@ -399,7 +395,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return sendGroupOrRead();
   }
 
-  /** Confirms the ownership before the next command is decided, by sending an empty group. */
+  /**
+   * Checks that this node still owns the stream, by sending a write without events.
+   */
   private Writing lookAhead() {
     return new Writing(send(takeGroup(append -> false)).request(), /* looksAhead= */ true);
   }
@@ -433,7 +431,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
         pending, stream, nowMillis, admits, storedEvents::compare, environment.settings());
   }
 
-  /** Sends the next group; for queries, an empty one. Or reads what the first append needs. */
+  /**
+   * Sends the next group of appends, or an empty group if only queries wait. If the first append depends on stored events, starts reading those instead.
+   */
   private StreamPhase sendGroupOrRead() {
     AppendGroup group = takeGroup(append -> admit(append) == Admission.Verdict.DECIDE);
     if (!group.isEmpty() || pending.isEmpty()) {
@@ -443,17 +443,15 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (group.needsRecentIds()) {
       return read(storedEvents.readRecent(stream.deletedTo(), stream.version()), this::onRecentIds);
     }
-    return phase; // Still idle, so enter() goes on with the command that is first now.
+    return phase; // Still idle, so enter() continues with the next command.
   }
 
   /**
-   * Searches storage for an event that stands in the way of the first append. This may take long,
-   * so the other commands do not wait. Further appends that need a search wait for this one,
-   * because what it sees may be enough for them.
+   * Searches storage for an event that violates the first append's condition. This may take long, so other commands overtake the append. Further appends that need a search wait for this one, whose result may be enough for them.
    */
   private void search(ConflictSearch search) {
     boolean isFirst = !pending.isDeferring();
-    pending.defer(); // Later commands overtake the append, until resume() puts it first again.
+    pending.defer(); // resume() puts the append back at the head of the queue.
     if (isFirst) {
       getContext()
           .pipeToSelf(
@@ -480,13 +478,15 @@ final class StreamEntity extends AbstractBehavior<Object> {
     Previews previews = beginRequest();
     request.send(journal);
     if (request instanceof AppendGroup group && group.events().isEmpty()) {
-      // Any other request changes the state, so that callers would have to read again.
+      // The state will not change, so waiting readers may start to read their events now.
       previews.showAcknowledged(acknowledged, storedEvents.sizes());
     }
     return new Writing(request, /* looksAhead= */ false);
   }
 
-  /** Continues with stored events when they have been read, unless the actor gave up waiting. */
+  /**
+   * Waits for a read of stored events, and then runs {@code next}, unless the wait has timed out.
+   */
   private <T> Reading read(
       CompletionStage<T> events, BiFunction<@Nullable T, @Nullable Throwable, StreamPhase> next) {
     timer.start();
@@ -517,7 +517,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return phase;
   }
 
-  /** Deletes events that the stream's metadata no longer keeps. */
+  /**
+   * Starts to delete the events beyond the stream's {@code maxCount} or {@code maxAge}.
+   */
   private StreamPhase startRetention() {
     retention.searchBegins(environment.clock().instant());
     return acknowledged.metadata().maxAge().isEmpty()
@@ -568,7 +570,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
         : TRUE_ANSWERS.violated("a write takes no answer back", streamId);
     request.succeed();
     updateAdmission(request);
-    pending.endContest(); // No rival has taken the stream; see afterFailedWrite.
+    pending.endContest(); // No other node has taken the stream.
     acknowledge();
     // A deletion may have freed the id of a persistent actor, which only the journal can tell.
     return stream.isOfActor() && request instanceof ChangeInFlight
@@ -602,11 +604,11 @@ final class StreamEntity extends AbstractBehavior<Object> {
             environment.settings(), found.highestSequenceNr(), found.deletedTo(), properties);
     storedEvents.setSizes(found.sizes());
     boolean isBlank = found.highestSequenceNr() == 0 && found.properties() == null;
-    // An owner continues the term of its evicted predecessor, so that its tickets stay valid.
+    // An owner continues the term of its evicted predecessor, so issued tickets stay valid.
     OpenTerms.Term ofPrevious = environment.terms().take(streamId);
     admission.recovered(isBlank, found.epoch(), loaded instanceof Owning ? ofPrevious : null);
     if (isBlank && pending.isEmpty() && shard != null) {
-      // Anybody can ask for any number of absent streams, so they keep no actors.
+      // Clients can query any number of absent streams, so their actors must not pile up.
       shard.tell(new ClusterSharding.Passivate<>(getContext().getSelf()));
     }
     acknowledge();
@@ -630,9 +632,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
             : "the stream could not be recovered: ";
     StreamReply.ToAny refusal = StoredEvents.refusalFor(what + StreamJournal.reason(cause), cause);
     if (phase instanceof Claiming) {
-      // Cassandra may refuse only writes, so the queries get a look of their own.
+      // Cassandra may be refusing only writes, so waiting queries still get their own read.
       pending.drain(command -> command.refuse(refusal));
-      if (phase.knowsStream()) { // It was watching, so retention may have begun the claim.
+      if (phase.knowsStream()) { // Retention may have started this claim.
         retention.deletionFailed(environment.clock().instant());
       }
     } else {
@@ -650,8 +652,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
         nothingStored ? StoredEvents.refusalFor(reason, cause) : new StreamReply.Unknown(reason);
     boolean isTaken = Stages.unwrap(cause) instanceof StreamTakenException;
     if (isTaken) {
-      // Queue the commands again. Two live owners could contest the stream for ever, so a command
-      // without a stamp is refused at the second takeover in a row.
+      // Queue the commands again, for after the recovery. Two live nodes could take the stream from
+      // each other for ever, so requeue() limits this.
       List<PendingCommands.Pending> withoutEffect = request.withdraw(reply, nothingStored);
       pending.decideAnew(withoutEffect, nothingStored ? reply : InFlight.NOT_CONFIRMED);
     } else {
@@ -662,8 +664,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
       keepEventsForRetries();
     }
     phase = new Unloaded(isTaken);
-    // An aborted part leaves the stream in doubt, and no command may come to end that. A look
-    // claims it unless another node has. Otherwise all these claims would fall to the node's stop.
+    // After an aborted transaction, the writer must claim the stream again, and no command may come
+    // to trigger that. Reading the state does it, unless another node has. Otherwise all these
+    // claims would pile up until the node shuts down.
     boolean isAborted = nothingStored && request instanceof AppendGroup group && group.isPrepared();
     return isAborted && !hasWork() ? look() : phase;
   }

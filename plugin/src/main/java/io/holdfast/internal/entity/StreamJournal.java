@@ -24,15 +24,11 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.pattern.CircuitBreakerOpenException;
 
 /**
- * The stream's connection to the journal. The journal's sequence numbers are the stream's versions.
+ * Sends the requests of one stream's actor to the journal, one at a time, and recognizes their answers. The journal's sequence numbers are the stream's versions.
  *
- * <p>The stream talks to the journal directly and is not an {@code EventSourcedBehavior}, because
- * it needs three things that such a behavior does not offer. It takes commands while a write is in
- * flight, so that they can share the next write. It recovers without replaying events. It learns
- * why a write failed without being stopped by the failure.
+ * <p>The actor talks to the journal directly, because Pekko's {@code EventSourcedBehavior} lacks three things that it needs. It accepts commands while a write is in flight, so that they can share the next write. It recovers without replaying events. And it learns why a write failed without being stopped.
  *
- * <p>Each request waits for its turn among those of all streams on this node. This limits the work
- * of a node whoever sends it: actors with their messages, or the event stores of many nodes.
+ * <p>All streams of a node share a limited number of slots for journal requests, called turns here. This bounds the node's load, however many other nodes send to it.
  */
 final class StreamJournal {
   private final StreamEntity.Environment environment;
@@ -66,7 +62,9 @@ final class StreamJournal {
     send(new OwnerRequest.Change(streamId, begin(), effect.deleteTo(), properties, self), 0);
   }
 
-  /** Checks that the stream was still unchanged at some moment after this call. */
+  /**
+   * Checks that this node still owns the stream, at some moment after this call.
+   */
   void confirm() {
     send(new OwnerRequest.Confirm(streamId, begin(), self), /* bytes= */ 0);
   }
@@ -77,9 +75,7 @@ final class StreamJournal {
   }
 
   /**
-   * Holds the stream for a transaction until that is decided. With events, it writes them after
-   * {@code version}, and succeeds only after a commit. Without events, it keeps the stream
-   * unchanged, and succeeds after an abort, too.
+   * Reserves the stream for a transaction until the commit or abort. With events, it writes them after {@code version}, and succeeds only after a commit. Without events, it only keeps the stream unchanged, and succeeds after an abort, too.
    */
   void takePart(
       long version, List<RecordedEvent> events, TransactionPart part, Duration decisionTimeout) {
@@ -89,7 +85,7 @@ final class StreamJournal {
     Supplier<CompletionStage<Boolean>> onPrepared =
         () -> {
           ownTurn.complete(Done.done()); // The transaction's other streams may need the turn.
-          return part.prepared(decisionTimeout); // Tells the caller, and awaits its decision.
+          return part.prepared(decisionTimeout); // Votes, and awaits the decision.
         };
     send(
         new OwnerRequest.TakePart(streamId, correlation, version, events, id, onPrepared, self),

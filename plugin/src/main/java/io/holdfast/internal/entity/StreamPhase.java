@@ -4,23 +4,22 @@ package io.holdfast.internal.entity;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The states of a {@link StreamEntity}.
+ * The states of a stream's actor, {@link StreamEntity}.
  *
- * <pre>
- * Following → Unloaded → Looking ⇄ Watching       queries, without ownership
- *              ⇅     ↘     ↓     ↙
- *           CutOff   Claiming → Owning ⇄ Writing
- * </pre>
+ * <p>Only the node that owns a stream may write to it, but any node can read its version. So the actor has two ways to load a stream. For a query, it only reads the state, and leaves the stream with its current owner if it can. For a command, it <em>claims</em> the stream, which makes this node the owner.
+ * <ul>
+ * <li>Start: {@link Unloaded}, perhaps after {@link AwaitingPredecessor}.
+ * <li>Queries: {@code Unloaded} → {@link ReadingState} ⇄ {@link Observing}.
+ * <li>Commands: {@code Unloaded} or {@code Observing} → {@link Claiming} → {@link Owning} ⇄ {@link Writing}.
+ * <li>Network partitions: {@code Unloaded} ⇄ {@link CutOff}.
+ * </ul>
  *
- * <p>{@link Reading} returns to the state in which it began. A failed request leads to {@link
- * Unloaded}.
- *
- * <p>A <em>look</em> reads the stream's version, and leaves the stream with its owner if it can. A
- * <em>claim</em> makes this node the owner, which a write needs. A <em>look ahead</em> is no look:
- * it is an empty write, with which an owner confirms its ownership before it decides a command.
+ * <p>{@code ReadingState} also leads to {@code Owning} if the journal had to recover the stream. {@link Reading} returns to the state in which it began. A failed request leads to {@code Unloaded}.
  */
 sealed interface StreamPhase {
-  /** Whether the actor has a state with which it answers queries of the consistency OWNER. */
+  /**
+   * Whether the actor knows a version, with which it can answer non-linearizable queries.
+   */
   default boolean knowsStream() {
     return false;
   }
@@ -46,19 +45,25 @@ sealed interface StreamPhase {
   /** Only the journal knows the stream's version. */
   record Unloaded(boolean isTaken) implements StreamPhase {}
 
-  /** The stream was taken, and the actor waits for its node's contact with the cluster. */
+  /**
+   * Another node has taken the stream, and this node waits for contact with the cluster.
+   */
   record CutOff() implements StreamPhase {}
 
   /** The journal reads the stream's state for queries. */
   record Looking(boolean knowsStream, boolean isTaken) implements Busy {}
 
-  /** Idle without ownership: each linearizable answer needs another look. */
+  /**
+   * Idle without ownership. Each linearizable query needs another read of the state.
+   */
   record Watching() implements Loaded {}
 
   /** The journal takes the stream over. */
   record Claiming(boolean knowsStream, boolean isTaken) implements Busy {}
 
-  /** Idle as the owner. It {@code hasLookedAhead} if its last request was a look ahead. */
+  /**
+   * Idle as the owner. {@code hasJustConfirmed} if the last request only checked the ownership.
+   */
   record Owning(boolean hasLookedAhead) implements Loaded {}
 
   /** A write or change is in flight, or a check that this node still owns the stream. */
@@ -66,8 +71,8 @@ sealed interface StreamPhase {
 
   /**
    * The actor reads the ids of recent events, or looks for expired events.
-   *
-   * @param events the read's result; tells this read from those that the actor has given up
+   * @param events the pending result, which distinguishes this read from earlier ones that timed out
+   * @param before the state to return to
    */
   record Reading(CompletionStage<?> events, StreamPhase before) implements Busy, Loaded {}
 }

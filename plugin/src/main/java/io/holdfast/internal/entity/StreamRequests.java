@@ -49,27 +49,21 @@ import scala.concurrent.Future;
 import scala.util.Try;
 
 /**
- * Sends this node's requests to the actors of streams, on the routes that failover gives. A stage
- * fails if no reply came. Thread-safe.
+ * Sends this node's requests to the actors of streams, and delivers their replies. A request goes through Cluster Sharding or, while the stream's node is unreachable, to a stand-in actor on another node. A stage fails if no reply came, or as soon as the stream is known to have moved. Thread-safe.
  *
- * <p>A write is an {@link #attempt}: one sending of a call, with the stream's permission, its
- * {@link Ticket}. An unanswered attempt is <em>in doubt</em>: it may still be stored. If a read
- * then missed its event, the caller would append it twice. So {@link #query} first sends {@link
- * #endDoubt}.
+ * <p>Writes go through {@link #attempt}. Each carries a {@link Ticket}, a token that the stream can invalidate. {@link AttemptSender} obtains the tickets, and keeps each stream's attempts in order.
  *
- * <p>An attempt has an <em>entry</em> in the {@link AttemptSender}, which sends it when it has a
- * ticket. Its {@link Request} awaits the reply, and fails early if the stream moves.
+ * <p>A write that timed out may still be stored later. If a read missed its event meanwhile, the application might append that event again. So before a linearizable {@link #query}, this class invalidates the tickets of such writes, with {@link #resolveUnknownWrites}.
  */
 final class StreamRequests {
   /**
-   * One attempt of a call.
-   *
-   * @param events how many it appends
-   * @param writes whether it alone can change the stream. A part of a transaction cannot
+   * The options for one attempt of a write.
+   * @param events the number of events that it appends
+   * @param writes whether it can change the stream by itself; false for a transaction's prepare request, which needs a commit
    * @param ticket which tickets it may use
-   * @param mayAct gets the attempt's ticket if the reply, or its absence, leaves the effect open
-   * @param probeTimeout how long its shard may answer no probe before it fails; null for no limit
-   * @param late gets a reply that comes after the attempt was given up
+   * @param onUncertain gets the attempt's ticket if the attempt may have taken effect, or still may
+   * @param probeTimeout the attempt fails if its shard answers no probe for this long; null for no limit
+   * @param late gets a reply that arrives after the attempt was abandoned
    * @param reservedTo see {@link Attempt}
    */
   record Write(
@@ -110,7 +104,9 @@ final class StreamRequests {
   private final Scheduler scheduler;
   private final Clocks clocks;
 
-  /** Limits the doubts that are ended in the background at a time. */
+  /**
+   * Limits the concurrent background calls of {@link #resolveUnknownWrites}.
+   */
   private final Semaphore endings = new Semaphore(32);
 
   StreamRequests(
@@ -134,7 +130,9 @@ final class StreamRequests {
     this.clocks = clocks;
   }
 
-  /** Asks a stream for its state. A linearizable query first ends this node's attempts in doubt. */
+  /**
+   * Asks a stream for its state. A linearizable query first resolves writes of unknown outcome.
+   */
   CompletableFuture<SizedQuery.Answer> query(
       String streamId,
       ReadConsistency consistency,
@@ -176,7 +174,9 @@ final class StreamRequests {
                     : SizedQuery.Answer.of((StreamReply.ToGetInfo) reply));
   }
 
-  /** Sends a message that stores nothing. */
+  /**
+   * Sends a message that stores nothing, and so needs no ticket.
+   */
   CompletableFuture<Object> askOnce(
       String streamId, Function<ActorRef<Object>, Object> message, Duration timeout) {
     return whenReachable(
@@ -190,8 +190,7 @@ final class StreamRequests {
   }
 
   /**
-   * A temporary actor that runs an action if it gets a message from a stream in time. Only an ask
-   * creates such an actor, so this asks {@code nobody}. Returns null if the system has ended.
+   * Creates a temporary actor that runs an action for one message, if that arrives in time. Pekko creates such actors only for an ask, so this sends an ask to {@code nobody} and keeps its reply address. Returns null if the actor system has terminated.
    */
   <T> @Nullable ActorRef<T> listener(
       String streamId,
@@ -221,7 +220,9 @@ final class StreamRequests {
     listener.<Object>unsafeUpcast().tell(Dismissed.INSTANCE);
   }
 
-  /** Asks an actor directly, without a ticket. It was reached on this route before. */
+  /**
+   * Asks a stream's actor directly, without a ticket. An earlier reply on this route named it.
+   */
   <R extends StreamReply> CompletableFuture<R> tell(
       String streamId,
       Route route,
@@ -237,7 +238,9 @@ final class StreamRequests {
     return request.reply().thenApply(type::cast);
   }
 
-  /** Sends a command as an {@link Attempt}, and again whenever the stream offers a new ticket. */
+  /**
+   * Sends a write as an {@link Attempt}. Resends it whenever the stream replies with a new ticket.
+   */
   <R extends StreamReply> CompletableFuture<R> attempt(
       String streamId,
       Class<R> type,
@@ -294,7 +297,7 @@ final class StreamRequests {
 
   private static void recordOutcome(
       AttemptSender.Entry entry, Write write, @Nullable StreamReply reply, boolean hasOldNodes) {
-    // Closing records a doubt if needed, and lets the stream's next attempts go.
+    // Closing remembers an unknown outcome, and lets the stream's next attempts be sent.
     Optional<Ticket> usedTicket = entry.close(reply, write.events());
     boolean isUnanswered = reply == null || reply instanceof StreamReply.Unknown;
     if (isUnanswered || reply instanceof StreamReply.Prepared) {
@@ -305,7 +308,9 @@ final class StreamRequests {
     }
   }
 
-  /** The caller has its answer. An attempt that was sent goes on; any other is dropped. */
+  /**
+   * The caller has timed out. An attempt that was sent continues; an unsent one is dropped.
+   */
   private static void onCallEnd(Request request, AttemptSender.Entry entry) {
     entry.setOverdue(); // If it was sent, it holds up the stream's later attempts.
     if (!entry.wasSent()) {
@@ -314,8 +319,7 @@ final class StreamRequests {
   }
 
   /**
-   * Sends an empty append. Like any attempt, it claims the stream and ends this node's attempts in
-   * doubt. Its ids count as fresh, so that the stream loads none.
+   * Makes sure that none of this node's unanswered writes to the stream can take effect later. It sends an empty append, which invalidates their tickets as any attempt does. The append declares its ids as newly generated, so that the stream loads no ids to look for duplicates.
    */
   private CompletableFuture<StreamReply.ToAppend> endDoubt(String streamId, Duration timeout) {
     return attempt(
@@ -329,8 +333,7 @@ final class StreamRequests {
   }
 
   /**
-   * The node remembers a limited number of doubts. If there are many, this ends one in the
-   * background. At the limit, it returns the reason for refusing the write.
+   * The node can remember only so many writes of unknown outcome. When it has many, this resolves those of one stream in the background. At the limit, it returns the reason to refuse the write.
    */
   private Optional<String> makeRoom(String streamId, Duration timeout) {
     Optional<String> streamToEnd = doubts.surplus(streamId);
@@ -348,10 +351,10 @@ final class StreamRequests {
   private static void onReply(
       Request request, AttemptSender.Entry entry, Write write, Object reply) {
     if (reply instanceof AttemptReply.Returned returned) {
-      request.returned(); // It only lacked a valid ticket, so it is not lost.
+      request.returned(); // Only its ticket was invalid; the request is not lost.
       entry.returned(returned.ticket()); // Sends it again.
     } else if (reply instanceof AttemptReply.Untraceable untraceable) {
-      write.call().setUntraceable(); // No retry can find out whether an earlier attempt was stored.
+      write.call().setUntraceable(); // No retry can make the outcome certain.
       request.answer(new StreamReply.Unknown(untraceable.reason()));
     } else if (reply instanceof AttemptReply.Displaced) {
       request.fail(new ReroutedException(request.streamId()));
@@ -361,15 +364,14 @@ final class StreamRequests {
   }
 
   /**
-   * Waits while the node joins its cluster, and is admitted. Then it sends, or answers
-   * "unavailable".
+   * Sends once this node has joined its cluster and may use the store. Otherwise answers "unavailable".
    */
   private <R> CompletableFuture<R> whenReachable(
       Class<R> type, Duration timeout, Supplier<CompletableFuture<R>> send) {
     if (access.isOpen()) {
       return whenAdmitted(type, timeout, send);
     }
-    // A node that differs may never find a coordinator, so its own reason comes first.
+    // A misconfigured node may never find a shard coordinator, so report its own problem first.
     return whenAdmitted(
         type,
         timeout,
@@ -383,7 +385,9 @@ final class StreamRequests {
                             : unavailable(type, access.reason())));
   }
 
-  /** A slow start counts as an unanswered request, so that the call tries again. */
+  /**
+   * Waits until this node may use the store. A slow start times out like a request, and is retried.
+   */
   private <R> CompletableFuture<R> whenAdmitted(
       Class<R> type, Duration timeout, Supplier<CompletableFuture<R>> next) {
     CompletableFuture<Void> allowed = agreement.toSend().toCompletableFuture();
@@ -406,7 +410,9 @@ final class StreamRequests {
     return completedFuture(type.cast(new StreamReply.Unavailable(reason)));
   }
 
-  /** Asks through Cluster Sharding, watched by {@link Handoffs}, or else asks a stand-in. */
+  /**
+   * Asks through Cluster Sharding, or asks a stand-in. {@link Handoffs} notices moving shards.
+   */
   private Future<Object> askOnRoute(
       Request request,
       Function<ActorRef<Object>, Object> message,
@@ -432,13 +438,15 @@ final class StreamRequests {
         .<Object>ask(message::apply, Timeout.create(timeout), scheduler);
   }
 
-  /** Starts an ask, and passes its reply on: in its stream's order, off the caller's thread. */
+  /**
+   * Starts an ask. Replies are delivered in order per stream, and never on the caller's thread.
+   */
   private void send(Request request, Supplier<Future<Object>> question, Consumer<Object> onReply) {
     Future<Object> asked;
     try {
       asked = question.get();
     } catch (RuntimeException ended) {
-      // An actor system without its scheduler cannot ask.
+      // The actor system's scheduler has stopped.
       StreamReply refusal = new StreamReply.Unavailable(String.valueOf(ended.getMessage()));
       SharedThreads.workers().execute(() -> request.answer(refusal));
       return;

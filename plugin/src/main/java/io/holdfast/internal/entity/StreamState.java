@@ -12,12 +12,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decisions of a stream: whether an append is stored, was stored already, or is refused, and
- * what a change does. It knows no actor, no storage and no time, so that all event stores decide
- * alike. Not thread-safe.
+ * The in-memory state of one stream, and the rules that decide on a command: whether an append is stored, is a duplicate, or is refused, and what a deletion or other change does. It depends on no actor, storage or clock, so the real store and the one in memory behave alike. Not thread-safe.
  *
- * <p>{@link RecentIds} recognize retries, and an {@link EventIndex} of types and tags answers
- * conditions with a query. Each is created when an append first needs it.
+ * <p>Event ids serve as idempotency keys, and {@link RecentIds} has the latest ones. An {@link EventIndex} of types and tags checks conditions of the form "no event matches this query". Each is created when an append first needs it. If memory is not enough for a decision, the result ({@link Compare} or {@link Search}) tells the caller what to read.
  */
 public final class StreamState {
   public sealed interface Decision {}
@@ -29,12 +26,9 @@ public final class StreamState {
   public record Refuse(StreamReply.ToAppend reply) implements Decision {}
 
   /**
-   * The append may have been stored already. Its events must be compared with the stored ones by
-   * {@link Duplicates#answer}.
-   *
-   * @param fromVersion the first kept version among those that its events would have; as many
-   *     events are read as the append has, or fewer if the stream ends earlier
-   * @param otherwise the answer if none of its events is stored there
+   * The append may be a duplicate. The caller must read the stored events, and compare them with {@link Duplicates#answer}.
+   * @param fromVersion where to start reading: the first undeleted version that the append's events would have. Read as many events as the append has, or up to the stream's end
+   * @param otherwise the reply if none of its events is stored there
    */
   public record Compare(long fromVersion, StreamReply.ToAppend otherwise) implements Decision {}
 
@@ -131,12 +125,16 @@ public final class StreamState {
     }
   }
 
-  /** Whether the recent ids must be read first, because only they can show this to be a retry. */
+  /**
+   * Whether the recent ids must be loaded first, because only they can reveal a duplicate.
+   */
   boolean needsRecentIds(ExpectedVersion expected, boolean freshIds) {
     return recentIds == null && !freshIds && !isOfActor && exists() && isAsExpected(expected);
   }
 
-  /** True for any condition with a query, which {@link #decideCondition} checks later. */
+  /**
+   * Whether the expected version is met. {@link #decideCondition} checks queries later.
+   */
   private boolean isAsExpected(ExpectedVersion expected) {
     if (expected instanceof ExpectedVersion.Exactly exactly) {
       return exactly.version() == version && hasFirstVersion(exactly.firstVersion());
@@ -159,11 +157,9 @@ public final class StreamState {
   }
 
   /**
-   * Decides an append at the stream's present version.
-   *
-   * @param freshIds whether none of its ids should be stored yet; the ids are then checked only
-   *     where this costs nothing
-   * @param searched the result of an earlier {@link Search} for this append, with its last match
+   * Decides an append at the stream's current version.
+   * @param freshIds whether its ids were just generated. They are then checked for duplicates only where that costs nothing
+   * @param searched the result of an earlier {@link Search} for this append
    */
   public Decision decide(
       List<EventData> events,
@@ -172,7 +168,7 @@ public final class StreamState {
       ConflictSearch.Result searched) {
     boolean mayBeStored = !events.isEmpty() && exists();
     if (!isAsExpected(expected)) {
-      // A retry fails its own expectation: it expects 4, but its first attempt has stored 5.
+      // This may be a retry: it expects version 4, but its first attempt has stored event 5.
       Refuse refuse = new Refuse(refusal(events, expected));
       return mayBeStored && !freshIds ? compareIfKept(events.size(), expected, refuse) : refuse;
     }
@@ -188,7 +184,9 @@ public final class StreamState {
         : APPEND;
   }
 
-  /** An append without events only asks for the version. */
+  /**
+   * A closed stream still accepts an empty append, which only asks for the version.
+   */
   private boolean isClosedFor(List<EventData> events) {
     return properties.closed() && !events.isEmpty();
   }
@@ -218,7 +216,7 @@ public final class StreamState {
       index = new EventIndex(indexLimits, version);
     }
     EventIndex known = index;
-    known.askedAbove(checkedTo); // The index keeps old types and tags once they are needed.
+    known.askedAbove(checkedTo); // Old versions make the index keep more history.
     long lastCandidate = known.lastPossible(condition.query()); // No later event matches.
     Optional<EventIndex.Entry> match = known.find(condition.query(), checkedTo, lastCandidate);
     if (match.isPresent()) {
@@ -249,7 +247,9 @@ public final class StreamState {
     }
   }
 
-  /** Compares if the expectation tells where the events would be, and one of those is kept. */
+  /**
+   * Asks for a comparison if the expected version tells where undeleted duplicates would be.
+   */
   private Decision compareIfKept(int count, ExpectedVersion expected, Refuse otherwise) {
     if (expected instanceof ExpectedVersion.Exactly exactly) {
       long from = Math.max(firstKept(), exactly.version() + 1);
@@ -261,7 +261,9 @@ public final class StreamState {
         : otherwise;
   }
 
-  /** Decides an append of which an id is among the recent ones; empty if none is. */
+  /**
+   * Decides an append that reuses the id of a recent event; empty if it reuses none.
+   */
   private Optional<Decision> findDuplicate(List<EventData> events, ExpectedVersion expected) {
     for (int i = 0; i < events.size(); i++) {
       String id = events.get(i).id();

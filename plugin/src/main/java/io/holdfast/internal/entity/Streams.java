@@ -25,12 +25,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Access to streams in their serialized form, on which an {@link io.holdfast.eventstore.EventStore}
- * is built. If a stage fails, no answer came, and the outcome is unknown. A write that is retried
- * gets the same {@link Call} each time. Thread-safe.
+ * The storage interface below {@link io.holdfast.eventstore.EventStore}: operations on streams whose events are already serialized. {@link ShardedStreams} implements it for a cluster, and the test kit implements it in memory. Thread-safe.
+ *
+ * <p>Each write method makes one attempt. A refusal is a normal reply. A failed stage means that no reply came, so the outcome is unknown. The caller retries with the same {@link Call}, which ensures that at most one attempt takes effect.
  */
 public interface Streams {
-  /** Stands for the missing answer to a part of a transaction, which is then never committed. */
+  /**
+   * The reply assumed for a stream that did not answer in a transaction, which is then aborted.
+   */
   StreamReply.Unavailable UNANSWERED_PART =
       new StreamReply.Unavailable("it gave no answer in time");
 
@@ -66,9 +68,8 @@ public interface Streams {
   CompletionStage<StreamReply.ToGetInfo> info(String streamId, ReadConsistency consistency);
 
   /**
-   * Like {@link #info}, and with the size of the stream's rows if that is known.
-   *
-   * @param onPreview may get the probable answer, at most once
+   * Like {@link #info}, but also returns a bound for the size of the stream's rows, if known.
+   * @param onPreview may get the probable answer early, at most once, so that reading can start
    */
   default CompletionStage<SizedQuery.Answer> sizedInfo(
       String streamId,
@@ -89,20 +90,23 @@ public interface Streams {
     return CompletableFuture.completedFuture(0L);
   }
 
-  /** Limits the calls of this node. The methods above send single attempts, and do not pass it. */
+  /**
+   * The node's limit on concurrent calls. Callers apply it; the methods above do not.
+   */
   default CallQueue calls() {
     return CallQueue.unlimited();
   }
 
   /**
-   * A number that grows when this node learns that events may have been given up. A state that was
-   * folded under a lower number may include them. Never fails, and is usually complete.
+   * A counter that grows when this node learns that stored events may have been lost and given up. A state that was cached under a lower value may include such events. The stage never fails, and is usually complete already.
    */
   default CompletionStage<Long> era() {
     return CompletableFuture.completedFuture(0L);
   }
 
-  /** The events, which are read on this node. */
+  /**
+   * Reads events directly from storage, without asking the stream's actor.
+   */
   StoredStreams stored();
 
   /** The snapshot with that key, if there is one. */
@@ -114,7 +118,9 @@ public interface Streams {
    */
   CompletionStage<Void> saveSnapshot(SerializedSnapshot snapshot);
 
-  /** The keys of subjects. */
+  /**
+   * The encryption keys, one per subject (a person or other party).
+   */
   SubjectKeyStore subjectKeys();
 
   /**
@@ -125,8 +131,7 @@ public interface Streams {
   <T> CompletionStage<T> blocking(Callable<T> call);
 
   /**
-   * Completes when requests are sent, or refused, at once. Requests that are made earlier wait on
-   * this node.
+   * Completes when requests no longer have to wait for this node to join its cluster.
    */
   CompletionStage<Void> reachable();
 
@@ -148,7 +153,9 @@ public interface Streams {
     return 0;
   }
 
-  /** Whether requests will never be answered again. */
+  /**
+   * Whether the node has shut down, so that no request will be answered again.
+   */
   boolean hasEnded();
 
   /** The actor system in which the subscriptions to these streams run. */

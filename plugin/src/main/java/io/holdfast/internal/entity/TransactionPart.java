@@ -14,15 +14,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream's side of a {@link StreamTransaction}. Only the stream's actor uses it, except for
- * {@link #prepared}, which the journal calls. It passes these states:
- *
+ * One stream's side of a two-phase commit, which {@link StreamTransaction} coordinates on the caller's node. Only the stream's actor uses it, except for {@link #prepared}, which the journal calls. It goes through these states:
  * <ol>
- *   <li>Queued. It ends here if it is refused, or if it is a trial, which {@link #fits} answers.
- *   <li>{@link #reserved}: its write has begun, and the transaction may go on to its next stream.
- *   <li>{@link #prepared}: its events are written, and the stream waits for the decision.
- *   <li>{@linkplain #decide Decided}: the journal learns of the commit or the abort.
- *   <li>{@linkplain #end Ended}: the sender of the decision gets the write's outcome.
+ * <li>Queued. It ends here if it is refused, or if it is a dry run (a <em>trial</em>), which {@link #fits} answers.
+ * <li>{@link #reserved}: its write has begun, and the coordinator may ask its next stream.
+ * <li>{@link #prepared}: its events are written, it has voted, and it waits for the decision.
+ * <li>{@linkplain #decide Decided}: the journal learns of the commit or the abort.
+ * <li>{@linkplain #end Ended}: the coordinator gets the write's outcome.
  * </ol>
  */
 final class TransactionPart {
@@ -47,22 +45,24 @@ final class TransactionPart {
     this.reservedTo = reservedTo;
   }
 
-  /** The transaction; {@code null} for a trial, which only asks whether the events fit. */
+  /**
+   * The transaction's id; {@code null} for a dry run, which only asks whether the append would succeed.
+   */
   @Nullable UUID transaction() {
     return transaction;
   }
 
   /**
-   * Whether this part has waited so long for its turn that its sender may give up before it gets an
-   * answer. It would block the stream until its transaction is aborted, and the parts behind it
-   * would become stale as well. A quarter of the time is left for the write; a trial has none.
+   * Whether it has been queued for so long that the coordinator may time out before it is answered. It would then block the stream until the abort, and make the participants behind it stale as well. A quarter of the time is reserved for the write, except in a dry run.
    */
   boolean isStale(Duration senderWait, long nowNanos) {
     long maxWaitNanos = transaction == null ? senderWait.toNanos() : senderWait.toNanos() / 4 * 3;
     return nowNanos - arrivedNanos > maxWaitNanos;
   }
 
-  /** Whether the stream has said that it is prepared, or has heard a decision. */
+  /**
+   * Whether the stream has voted "prepared", or has received a decision.
+   */
   boolean hasBegun() {
     return hasSaidPrepared || decisionReplyTo != null;
   }
@@ -73,23 +73,29 @@ final class TransactionPart {
     }
   }
 
-  /** Whether the transaction goes on to later streams as soon as this one is {@link #reserved}. */
+  /**
+   * Whether the coordinator asks further streams as soon as this one is {@link #reserved}.
+   */
   boolean overlapsLaterParts() {
     return reservedTo != null;
   }
 
   void fits() {
-    replyTo.tell(new StreamReply.Prepared(null)); // A trial has no actor that awaits a decision.
+    replyTo.tell(new StreamReply.Prepared(null)); // After a dry run, nobody awaits a decision.
   }
 
-  /** Answers "prepared". The result is true for a commit, and fails if no decision comes. */
+  /**
+   * Votes "prepared". The result is true for a commit, and fails if no decision comes in time.
+   */
   CompletionStage<Boolean> prepared(Duration decisionTimeout) {
     hasSaidPrepared = true;
     replyTo.tell(new StreamReply.Prepared(stream));
     return Stages.limited(decisionTimeout, committed, SharedThreads.workers());
   }
 
-  /** Hears the decision. Returns false if it is about another transaction. */
+  /**
+   * Receives the decision. Returns false if it is about another transaction.
+   */
   boolean decide(StreamCommand.EndTransaction decision) {
     if (!decision.transaction().equals(transaction)) {
       return false;
@@ -99,7 +105,9 @@ final class TransactionPart {
     return true;
   }
 
-  /** Answers the decision, or else the request to prepare, unless that has its answer already. */
+  /**
+   * Replies to the decision, or else to the request to prepare, unless that was answered already.
+   */
   void end(StreamReply.ToAppend reply) {
     if (decisionReplyTo != null) {
       decisionReplyTo.tell(reply);

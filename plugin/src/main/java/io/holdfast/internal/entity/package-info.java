@@ -1,14 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The stream entity, which is the sharded persistent actor behind each stream, and the hosting of
- * streams.
+ * The actor behind each stream, which Cluster Sharding places on one node, and the classes that host these actors and send requests to them.
  *
- * <p>The actor gets <em>queries</em>, which the code also calls questions, and <em>commands</em>. A
- * command is an append or a <em>change</em>: truncating, deleting, closing, or setting metadata. A
- * <em>part</em> is one stream's share of a transaction, and a <em>trial</em> only asks whether a
- * part could be appended. A <em>stamp</em> names the tickets of an {@linkplain
- * io.holdfast.internal.attempt attempt}. Ids are <em>fresh</em> in the first attempt of the call
- * that has generated them, so they cannot be stored yet.
+ * <p>The actor gets queries and commands. A command is an append or a change: truncating, deleting, closing, or setting metadata. In a transaction, each stream is a <em>participant</em> of a two-phase commit, and a <em>trial</em> is a dry run that only asks whether it could append its events. A command's <em>stamp</em> makes {@linkplain io.holdfast.internal.attempt retries} safe. Event ids are <em>fresh</em> in the first attempt of the call that generated them, so they cannot be stored yet.
  */
 @NullMarked
 package io.holdfast.internal.entity;

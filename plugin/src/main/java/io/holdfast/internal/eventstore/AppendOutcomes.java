@@ -14,8 +14,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Outcomes in the one form that {@link ForwardingEventStore#onAppend} has for all appends. */
-@SuppressWarnings("deprecation") // Creates the outcomes, whose failed cases are all Refused.
+/**
+ * Converts between the result types of an append: {@link AppendOutcome} for one stream, {@link AppendAllOutcome} for several, and plain results with exceptions. Wrappers of the store intercept all appends in {@link ForwardingEventStore#onAppend}, which uses only {@code AppendAllOutcome}, so the other forms are converted to it and back.
+ */
+@SuppressWarnings("deprecation") // Failed outcomes still implement the deprecated Refused.
 public final class AppendOutcomes {
   private AppendOutcomes() {}
 
@@ -45,7 +47,9 @@ public final class AppendOutcomes {
     return new AppendAllOutcome.Stored(streams);
   }
 
-  /** The results by stream id. Fails, unwrapped, with the failure of the outcome. */
+  /**
+   * The results by stream id. If nothing was stored, the stage fails with the outcome's exception.
+   */
   public static CompletionStage<Map<String, AppendBatchResult>> results(
       CompletionStage<AppendAllOutcome> outcome) {
     return Stages.unwrapped(

@@ -31,8 +31,9 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Implements the reads and searches of the feed for {@link EventStore}, and decodes its events.
- * Storage has the types before upcasting, so a {@link TypeSelection} widens each filter for it.
+ * Implements the reads and searches of the feed, the events of all streams, for {@link EventStore}. It gets the stored events, loads their encryption keys, and deserializes them.
+ *
+ * <p>Callers filter by the types after upcasting, but storage knows only the stored types. So a {@link TypeSelection} widens each filter for storage, and drops the unwanted events after decoding.
  */
 record DecodedFeed(
     Streams streams,
@@ -68,7 +69,9 @@ record DecodedFeed(
     return decoded(types, from, read.apply(types.stored(named)));
   }
 
-  /** Selects by the stored content type, which names the subject, so no other key is loaded. */
+  /**
+   * All events that are encrypted for one subject. Selects by content type, so no other key is loaded.
+   */
   Source<StreamDomainEvent<?>, NotUsed> eventsOf(String subject) {
     FeedOffset from = FeedOffset.streamsFirst();
     Source<FeedItem, NotUsed> items =
@@ -125,7 +128,9 @@ record DecodedFeed(
     throw readFailure(ALL_STREAMS, failure);
   }
 
-  /** Decodes items whose encryption keys are loaded. Leaves out the parts before {@code from}. */
+  /**
+   * Decodes events whose keys are loaded. If {@code from} lies within a split event, resumes there.
+   */
   private static Source<FeedEvent, NotUsed> decoded(
       TypeSelection types, FeedOffset from, Source<Ready<FeedItem>, NotUsed> items) {
     return DecodedSources.decode(items, new FeedEvents(types, FeedPosition.of(from))::of)

@@ -13,11 +13,12 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Decodes the events of sources in two steps. Only the first one uses storage, so only that one is
- * retried after a failure.
+ * Decodes the events of a Pekko Streams source in two separate stages. {@link #withKeys} loads the encryption keys, and {@link #decode} deserializes. Only the first stage uses storage, so a caller can restart it after a transient failure without also retrying an unreadable event.
  */
 record DecodedSources(EventCodec codec) {
-  /** How many events may wait for the keys of their subjects. */
+  /**
+   * How many events may wait for their encryption keys at a time.
+   */
   private static final int MAX_AHEAD = 16;
 
   /** An item, and a codec that can decode it. */
@@ -36,8 +37,9 @@ record DecodedSources(EventCodec codec) {
                         codec
                             .toDecode(List.of(event.apply(item)))
                             .thenApply(ready -> new Ready<>(item, ready)))
-                // An application may let a source go on after an unreadable event. If a key cannot
-                // be loaded now, that would leave out a readable one.
+                // An application may configure a source to resume after an unreadable event. That
+                // must not apply here, where it would drop a readable event whose key is only
+                // unavailable.
                 .withAttributes(
                     ActorAttributes.withSupervisionStrategy(Supervision.getStoppingDecider())));
   }

@@ -35,12 +35,15 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Implements the reads of single streams for {@link EventStore}. A read asks the stream's actor for
- * the version and row sizes ({@code infos.sized}), reads the range from storage, and decodes it. In
- * between, each event becomes {@link Ready}: it gets a codec with its encryption keys.
+ * Implements the reads of a single stream for {@link EventStore}. A read has four steps:
+ * <ol>
+ * <li>Ask the stream's actor for the current version and the size of its rows.
+ * <li>Read the wanted range directly from storage.
+ * <li>Load the encryption keys for these events, which makes them {@link Ready} to decode.
+ * <li>Decode them, and filter them by their types after upcasting.
+ * </ol>
  *
- * <p>{@code checked} turns a thrown rejection into a failed stage. {@code time.answered} does so,
- * too, and adds the timeout.
+ * <p>Invalid arguments must fail the result instead of throwing. The helper {@code checked} ensures that; {@code time.answered} does the same, and also applies the caller's timeout.
  */
 record DecodedStreams(
     Streams streams,
@@ -141,7 +144,9 @@ record DecodedStreams(
         () -> readStream(streamId, last, Long.MAX_VALUE).thenApply(DecodedStreams::lastPart));
   }
 
-  /** An upcaster may have dropped or split the event. Its parts are never reversed. */
+  /**
+   * The last event after upcasting, which may have dropped the stored event or split it.
+   */
   private static Optional<StreamDomainEvent<?>> lastPart(ReadStreamResult read) {
     List<StreamDomainEvent<?>> parts = read.events();
     return parts.isEmpty() ? Optional.empty() : Optional.of(parts.get(parts.size() - 1));

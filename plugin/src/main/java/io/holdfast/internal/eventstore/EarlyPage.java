@@ -18,17 +18,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the page of one {@code readStream} while the stream confirms its state. Thread-safe.
+ * Saves a round trip in {@code readStream}, by reading the events speculatively while the stream's actor is still confirming its version. Thread-safe.
  *
- * <p>The read begins with the stream's <em>preview</em> of its answer. The page counts only if the
- * answer has the same state, and says that the preview's events were settled. Settled events change
- * only by deletion, so a later read would find the same ones. A stream that is being written sends
- * no preview, and its page is read once, after the answer.
+ * <p>The actor first sends its probable answer, a <em>preview</em>, and {@link #begin} starts the read. The page is used only if the final answer has the same state, and confirms that the preview's events were <em>settled</em>. Settled events change only by deletion, so a later read would find the same ones. Otherwise the page is read again. A stream that is being written sends no preview, so its page is read once, after the answer.
  */
 final class EarlyPage {
   /**
-   * The bytes for the pages of this JVM that wait for their answers. They cannot stay in the memory
-   * for reads, because the answers may need that memory. Without room, a page is not read early.
+   * The memory, in bytes per JVM, for pages that wait for their answers. It is separate from the node's budget for reads, because the answers may need that budget. If it is used up, pages are not read early.
    */
   private static final Semaphore ROOM =
       new Semaphore((int) Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 64));
@@ -54,7 +50,7 @@ final class EarlyPage {
 
   synchronized void begin(Sized preview) {
     Range range = rangeOf.apply(preview);
-    // The index of tags and the search for expired events take only settled rows.
+    // A filtered read fills the tag index or skips expired events, and both need settled rows.
     boolean mayRead = range.isUnfiltered() || preview.isPreviewSettled();
     if (isAnswered || !mayRead || range.toVersion() < range.fromVersion()) {
       return;
@@ -73,10 +69,8 @@ final class EarlyPage {
   }
 
   /**
-   * Continues with the query's answer and its page. Must be called once.
-   *
-   * @param executor takes over if the page may be there already. The caller's callbacks would
-   *     otherwise hold up the stream's later replies
+   * Waits for the query's answer and the matching page, and passes both to {@code next}. Call it once.
+   * @param executor runs {@code next} if the page may already be there. The caller's callbacks would otherwise block the stream's later replies
    */
   <T> CompletionStage<T> after(
       CompletionStage<Sized> query,
@@ -106,7 +100,9 @@ final class EarlyPage {
     }
   }
 
-  /** An early read that has failed by now is retried: the answer may have outlasted an outage. */
+  /**
+   * The early page if it is valid. A failed early read is repeated: the outage may be over.
+   */
   private synchronized CompletionStage<Page> pageFor(Sized answer) {
     Begun early = begun;
     begun = null;

@@ -34,15 +34,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts events between their API form and their serialized form. Thread-safe if the serializer
- * and the id generator are. Encoding and decoding must not block, so a caller first awaits the
- * codec of {@link #toEncode} or {@link #toDecode}. With encryption, that codec has a {@link
- * SubjectSerializer} with the keys of these events. If the serializer is {@link ActorPayloads}, the
- * events are those of persistent actors, and each has a future of the payloads that Pekko decodes.
+ * Serializes events for storage, and deserializes stored events for the API. Thread-safe if the serializer and the id generator are.
  *
- * @param encryption {@code null} if no payload is encrypted for a subject
- * @param written caches the serialized payloads; {@code null} except after {@link #forOneAppend}
- * @param reading {@code null} unless events are decoded to their stored contents
+ * <p>Encoding and decoding must not block, but they may need data that is loaded asynchronously. So a caller first calls {@link #toEncode} or {@link #toDecode}, and uses the codec that this returns. With encryption, that codec holds the keys for the given events. For the events of persistent actors ({@link ActorPayloads}), it is returned once Pekko has deserialized them.
+ * @param encryption {@code null} if payloads are not encrypted
+ * @param written a cache of serialized payloads; {@code null} except after {@link #forOneAppend}
+ * @param reading {@code null} unless payloads are returned as stored, instead of as objects
  */
 record EventCodec(
     EventSerializer serializer,
@@ -67,7 +64,9 @@ record EventCodec(
     return new EventCodec(serializer, idGenerator, encryption, written, contents);
   }
 
-  /** Serializes each event once, although {@link UpcastAppends} may send its append many times. */
+  /**
+   * A codec that caches payloads, for an append that {@link UpcastAppends} may send many times.
+   */
   EventCodec forOneAppend() {
     return new EventCodec(
         serializer,
@@ -78,8 +77,7 @@ record EventCodec(
   }
 
   /**
-   * A codec that can encode these events.
-   *
+   * Loads the encryption keys for these events, and returns a codec that can encode them.
    * @throws RejectedException if the subject of an event cannot be determined
    */
   CompletionStage<EventCodec> toEncode(String streamId, List<? extends NewEvent<?>> events) {
@@ -126,7 +124,9 @@ record EventCodec(
     return encoding().encrypts(streamId, event.type(), event.payload());
   }
 
-  /** Asks the application's function, which may throw. */
+  /**
+   * The person or party whose key encrypts the event. Calls the application, which may throw.
+   */
   Optional<String> subjectOf(StreamDomainEvent<?> event) {
     return serializer instanceof WithholdingSerializer withSubjects
         ? withSubjects.subjectOf(event.type(), event.payload())
@@ -138,11 +138,13 @@ record EventCodec(
     return encryption == null && !(serializer instanceof ActorPayloads);
   }
 
-  /** A codec that can decode these events. For actors' events, it waits until Pekko has done so. */
+  /**
+   * Loads what is needed to decode these events, and returns a codec that can do so.
+   */
   CompletionStage<EventCodec> toDecode(List<VersionedEvent> events) {
     if (serializer instanceof ActorPayloads) {
       return Stages.all(events, event -> requireNonNull(event.payloads()))
-          .handle((done, unreadable) -> this); // decode reports the failure, at its event.
+          .handle((done, unreadable) -> this); // decode() reports the failure at its event.
     }
     return encryption == null
         ? completedFuture(this)
@@ -156,10 +158,7 @@ record EventCodec(
   }
 
   /**
-   * Deserializes a stored event, usually into one event. The serializer may also return several
-   * payloads, or none. All resulting events have the version, time and metadata of the stored
-   * event, and {@linkplain PartIds ids of their own}.
-   *
+   * Deserializes a stored event, usually into one event. An upcaster may also split it into several, or drop it. All resulting events have the version, time and metadata of the stored event, and {@linkplain PartIds ids of their own}.
    * @param offset the offset after the event, if it comes from the feed
    * @throws UnreadableEventException if the event cannot be deserialized
    */

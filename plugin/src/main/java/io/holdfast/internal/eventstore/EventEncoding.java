@@ -14,11 +14,14 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of serializing an event that an append and a message to a stream share. An event's type
- * is {@code null} if the serializer should derive it.
+ * Finds an event's type and serializes its payload, and turns the serializer's exceptions into a {@link RejectedException}. Appends through the event store and messages that an application sends directly to a stream's actor share this code, so that both store the same bytes.
+ *
+ * <p>A {@code type} of {@code null} means that the serializer derives it from the payload's class.
  */
 public record EventEncoding(EventSerializer serializer) {
-  /** Serializes an event for a message to a stream, as an append would. */
+  /**
+   * Serializes an event for a direct message to a stream's actor, which cannot be encrypted.
+   */
   public EventData forMessage(
       @Nullable String id,
       @Nullable String type,

@@ -9,10 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Converts the stored events of the feed for one reader. Each part of a split event gets an offset
- * of its own; the last one gets the offset after the stored event.
- *
- * @param begin where the reader has begun; it gets no parts before that
+ * Decodes the stored events of the feed for one reader, and gives each result its offset. An upcaster may split a stored event into several <em>parts</em>. Each part gets its own offset, so that a reader can resume between them; the last one gets the offset after the stored event.
+ * @param begin the reader's starting offset. If it lies within an event, the earlier parts are skipped
  */
 record FeedEvents(TypeSelection types, FeedPosition begin) {
   List<FeedEvent> of(EventCodec codecWithKeys, FeedItem item) {

@@ -27,21 +27,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends appends, and recognizes a retry whose payloads have other bytes than the stored ones:
- *
+ * Sends one attempt of an append, and makes sure that a retry is recognized as a duplicate even if its payloads were serialized to different bytes:
  * <ol>
- *   <li>Event e1 is stored with the set [a, b]. A retry from another process has it as [b, a].
- *   <li>The stream's actor cannot decrypt or deserialize, so it reports a conflict: e1 differs.
- *   <li>This class reads the stored e1, and finds that both {@linkplain PayloadMeaning mean the
- *       same}.
- *   <li>It sends the append again with the stored bytes, and the stream recognizes the retry.
+ * <li>Event e1 is stored with the set [a, b]. A retry from another process has it as [b, a].
+ * <li>The stream's actor cannot decrypt or deserialize, so it reports a conflict: e1 differs.
+ * <li>This class reads the stored e1, and finds that both {@linkplain PayloadMeaning mean the same}.
+ * <li>It sends the append again with the stored bytes, and the stream recognizes the retry.
  * </ol>
  *
- * <p>If the comparison replaces no payload, the conflict is real, and the first answer stands.
- * <em>Fresh</em> ids were generated just now, so they cannot be stored, and need no comparison.
+ * <p>If the comparison replaces no payload, the conflict is real, and the first answer stands. With {@code freshIds}, the ids were generated just now, so they cannot be stored yet and need no comparison.
  */
 record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
-  /** The most that one comparison reads. The rest conflicts again, and is compared next. */
+  /**
+   * The most bytes that one comparison reads. Further events conflict again, and are compared next.
+   */
   private static final int PAGE_BYTES = 1 << 20;
 
   /** One try of a transaction, and the answers to it. */

@@ -17,21 +17,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a request to a stream until its outcome is certain or its time is over. The request must be
- * safe to retry. One instance serves one call, and {@link #onReply} decides after each attempt.
+ * The retry loop of one write: it resends a request to a stream until the outcome is certain or the time is up. The request must be idempotent. {@link #onReply} decides after each attempt.
  *
- * <p>For example, "unavailable" as the first reply is final: nothing was stored. But if attempt 1
- * times out and attempt 2 gets "unavailable", attempt 1 may still be stored. So the retries go on
- * until a reply such as "appended" or "conflict" covers both. Without one, the answer is "unknown".
+ * <p>For example, "unavailable" as the first reply is final: nothing was stored. But if attempt 1 times out and attempt 2 gets "unavailable", attempt 1 may still be stored. So the retries continue until a reply such as "appended" or "conflict" covers both attempts. If none comes, the outcome is "unknown".
  *
- * <p>No retry begins after the window's <em>timeout</em>. If the window also has a <em>limit</em>,
- * the caller gets an answer then. Otherwise it waits for the last attempt.
+ * <p>No retry starts after {@link RetryWindow#timeout}. A caller that has set its own timeout gets its answer at that moment. Any other caller also waits for the reply to the last attempt.
  */
 final class RetryUntilCertain<R extends StreamReply> {
   private static final String NOT_REACHED =
       "the request was not sent, because this node has not reached the cluster's streams ";
 
-  /** The last reply. Its call knows what the earlier attempts may have done. */
+  /**
+   * The final reply, and the call's record of earlier attempts that may have taken effect.
+   */
   record Answer<R>(R reply, Call call) {}
 
   @FunctionalInterface
@@ -62,8 +60,7 @@ final class RetryUntilCertain<R extends StreamReply> {
   }
 
   /**
-   * Waits for a turn in the node's queue of calls, and makes the attempts in the remaining time.
-   *
+   * Waits for a slot in the node's queue of calls, and makes attempts in the remaining time.
    * @param bytes the size of the request's events
    * @param unknown converts an unknown outcome to an answer
    * @param unsent converts a refusal to an answer, for a request that was never sent
@@ -87,7 +84,7 @@ final class RetryUntilCertain<R extends StreamReply> {
   }
 
   private CompletionStage<Answer<R>> begin(Function<StreamReply.ToAny, R> unsent) {
-    Duration callersLimit = window.limit(); // The whole call's time, which the messages name.
+    Duration callersLimit = window.limit(); // The caller's own timeout, if any.
     if (callersLimit == null) {
       send(/* attempt= */ 1);
     } else {
@@ -97,8 +94,7 @@ final class RetryUntilCertain<R extends StreamReply> {
   }
 
   /**
-   * Sends the request as soon as streams can be reached, and answers when the time is over at the
-   * latest. If the request still waits then, it is never sent.
+   * Sends the request as soon as the cluster can be reached, and answers by the timeout at the latest. A request that is still unsent at the timeout is never sent.
    */
   private void sendInTime(Function<StreamReply.ToAny, R> unsent, long limitMillis) {
     CompletableFuture<Void> maySend = window.streams().reachable().toCompletableFuture().copy();
@@ -112,7 +108,7 @@ final class RetryUntilCertain<R extends StreamReply> {
               isUnsent
                   ? unsent.apply(new StreamReply.Unavailable(NOT_REACHED + within))
                   : unknown.apply(new StreamReply.Unknown("no answer came " + within));
-          call.end(); // From now on, it begins no attempt and commits no transaction.
+          call.end(); // No further attempt or commit may start.
           result.complete(new Answer<>(late, call));
         });
     var unused = maySend.thenRun(() -> send(/* attempt= */ 1));
@@ -137,20 +133,22 @@ final class RetryUntilCertain<R extends StreamReply> {
     // The refusal of a retry says nothing about the earlier attempts.
     boolean leavesDoubt = reply instanceof StreamReply.Unknown || (attempt > 1 && isRefusal);
     if (reply instanceof StreamReply.Rejected rejected && call.mayHaveActed()) {
-      // The node of the earlier attempt may have had other limits.
+      // The earlier attempt may have reached a node with other limits, which accepted it.
       String reason = "an answer is missing, and now the request is rejected: " + rejected.reason();
       giveUp(new StreamReply.Unknown(reason));
     } else if (reply != null && !leavesDoubt) {
       result.complete(new Answer<>(reply, call));
     } else if (reply instanceof StreamReply.Unavailable refused && refused.isDamage()) {
-      // No retry can find out what the earlier attempt did.
+      // The stream is damaged, so no retry can find out what the earlier attempt did.
       giveUp(new StreamReply.Unknown(refused.reason()));
     } else {
       retryIfUseful(attempt, reply, failure);
     }
   }
 
-  /** A call is <em>untraceable</em> if no further attempt can make its outcome certain. */
+  /**
+   * Retries after a backoff, unless the time is up or no retry could make the outcome certain.
+   */
   private void retryIfUseful(int attempt, @Nullable R reply, @Nullable Throwable failure) {
     Duration backoff = Backoff.OF_WRITES.jittered(attempt);
     boolean isTimeOver = clocks.remaining(window.timeout(), began).compareTo(backoff) <= 0;

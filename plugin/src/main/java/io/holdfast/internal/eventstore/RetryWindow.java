@@ -8,14 +8,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long requests to streams are retried. Thread-safe.
- *
- * @param timeout after which a request is not sent again
- * @param limit the time of the whole call, if the caller gets an answer by the end of the timeout.
- *     {@code null} if it also waits for the answer to the last attempt
+ * The time budget for retrying a write, together with the streams to which it is sent. Immutable.
+ * @param timeout the remaining time in which a retry may start
+ * @param limit the caller's own timeout for the whole call, if it has set one. It then gets an answer as soon as {@code timeout} ends. {@code null} if it also waits for the last attempt's reply
  */
 record RetryWindow(Streams streams, Clocks clocks, Duration timeout, @Nullable Duration limit) {
-  /** The attempts that are left of those that began at a moment. */
+  /**
+   * The same window, shortened by the time that has passed since {@code began}.
+   */
   RetryWindow since(Moment began) {
     return new RetryWindow(streams, clocks, clocks.remaining(timeout, began), limit);
   }

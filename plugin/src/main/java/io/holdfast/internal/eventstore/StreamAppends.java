@@ -27,9 +27,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends events: checks and serializes them, and sends them to their stream until the outcome is
- * certain. Thread-safe.
+ * The caller's side of an append to one stream. It validates and serializes the events, sends them to the stream's actor, retries until the outcome is certain or the time is up, and converts the reply to an {@link AppendOutcome}.
  *
+ * <p>Event ids serve as idempotency keys: the stream recognizes a retry by them. Ids are <em>fresh</em> in the first attempt of the call that generated them. They cannot be stored yet, so the stream may skip its search for duplicates. Thread-safe.
  * @param attempts the streams to send to, and the time that is left for retries
  * @param measurements {@code null} if nothing is measured
  */
@@ -50,9 +50,7 @@ record StreamAppends(
   }
 
   /**
-   * Loads the encryption keys that the payloads need, and then appends. The loading counts against
-   * the append's timeout. A node whose queue of calls is full refuses first, to save the work.
-   *
+   * Loads the encryption keys that the payloads need, and then runs the append. Loading counts against the append's timeout. If the node's queue of calls is full, the call is refused before any work is done.
    * @param append gets a copy of this object whose codec has the keys, with the remaining time
    * @param refused makes the result if the keys are missing or the queue is full; nothing was sent
    */
@@ -101,13 +99,13 @@ record StreamAppends(
     }
     boolean generatedIds = events.stream().allMatch(event -> event.id() == null);
     long bytes = data.stream().mapToLong(EventData::sizeInBytes).sum();
-    // Generated ids cannot be stored before the first attempt, so that one marks them as fresh.
-    // RepeatedAppends also recognizes stored events whose payloads differ only in their bytes.
+    // Generated ids are fresh only in the first attempt. RepeatedAppends also recognizes a
+    // duplicate whose payload is equal but was serialized to other bytes.
     RetryUntilCertain.Request<StreamReply.ToAppend> sendAttempt =
         (call, isRetry) ->
             new RepeatedAppends(attempts.streams(), codec, call)
                 .append(streamId, data, expectedVersion, /* freshIds= */ generatedIds && !isRetry);
-    // Unknown outcomes and refusals are of the type ToAppend already.
+    // Both kinds of failure are valid replies to an append, so they need no conversion.
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             streamId, bytes, sendAttempt, unknown -> unknown, unsent -> unsent, attempts)
         .thenApply(answer -> outcome(streamId, events, data, null, generatedIds, answer.reply()))
@@ -141,7 +139,7 @@ record StreamAppends(
       }
       return new AppendOutcome.Appended(recorded, appended.currentVersion());
     } else if (reply instanceof StreamReply.AlreadyAppended already) {
-      // An earlier attempt or call has stored them, so the result shows what that one recorded.
+      // This is a duplicate. Return the events as the earlier attempt or call stored them.
       for (int i = 0; i < data.size(); i++) {
         StreamReply.EventAt at = already.events().get(i);
         recorded.add(
@@ -158,7 +156,7 @@ record StreamAppends(
                 SubjectPayloads.subjectOf(at.event().data().payload())));
       }
       long version = recorded.get(recorded.size() - 1).version();
-      // No other append can have stored ids that were generated for this one.
+      // Generated ids are unique to this call, so its own earlier attempt stored them.
       return generatedIds
           ? new AppendOutcome.Appended(recorded, version)
           : new AppendOutcome.AlreadyAppended(recorded, version);

@@ -55,9 +55,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event store over any implementation of {@link Streams}. It passes each call on: to {@link
- * StreamAppends}, {@link StreamChanges}, {@link StreamInfos}, {@link DecodedStreams}, {@link
- * DecodedFeed} or {@link Snapshots}.
+ * The implementation of {@link EventStore} that applications call. It is a thin facade: it checks arguments, applies the caller's timeout, and delegates to one class per feature. These are {@link StreamAppends} for appends, {@link StreamChanges} for deletions and metadata, {@link StreamInfos} for versions, {@link DecodedStreams} and {@link DecodedFeed} for reads, and {@link Snapshots}.
+ *
+ * <p>All of them reach storage through {@link Streams}, so the same code serves the store on Cassandra and the test kit's store in memory. Thread-safe.
  */
 final class StreamEventStore implements EventStore {
   private final String config;
@@ -66,10 +66,10 @@ final class StreamEventStore implements EventStore {
   private final Clocks clocks;
   private final @Nullable Measurements measurements;
   private final EventStoreSettings settings;
-  private final @Nullable Duration callTimeout; // Of withTimeout; null if only settings apply.
+  private final @Nullable Duration callTimeout; // Set by withTimeout; otherwise null.
   private final StreamLimits limits;
-  private final TimeLimit time; // Applies callTimeout to the calls that are no appends or changes.
-  private final Duration appendTimeout; // Retries end after it: the setting, at most callTimeout.
+  private final TimeLimit time; // Applies callTimeout to all calls but appends and changes.
+  private final Duration appendTimeout; // How long to retry; at most callTimeout.
   private final StreamAppends appends;
   private final SeveralAppends severalAppends;
   private final StreamChanges changes;
@@ -81,8 +81,8 @@ final class StreamEventStore implements EventStore {
   private final UpcastAppends upcastAppends;
 
   /**
-   * @param config the path of the store's sections; empty for a store in memory
-   * @param clocks tell the age of events by the wall clock, and time-outs by the monotonic one
+   * @param config the path of the store's configuration; empty for a store in memory
+   * @param clocks the wall clock gives the age of events, and the monotonic clock measures timeouts
    * @param measurements {@code null} if nothing is measured
    */
   StreamEventStore(
@@ -116,7 +116,7 @@ final class StreamEventStore implements EventStore {
         callTimeout == null || callTimeout.compareTo(settings.appendTimeout()) > 0
             ? settings.appendTimeout()
             : callTimeout;
-    // Without a timeout of its own, the caller also waits for the answer to the last attempt.
+    // Without withTimeout, the caller also waits for the reply to the last attempt.
     Duration answerWithin = callTimeout == null ? null : appendTimeout;
     RetryWindow attempts = new RetryWindow(streams, clocks, appendTimeout, answerWithin);
     this.appends = new StreamAppends(attempts, codec, limits, measurements);
@@ -202,7 +202,9 @@ final class StreamEventStore implements EventStore {
     return new StreamEventStore(config, streams, codec, clocks, measurements, settings, timeout);
   }
 
-  /** {@link UpcastAppends} may resend an append. Each try gets only the time that is left. */
+  /**
+   * The appends for one try of {@link UpcastAppends}, limited to the call's remaining time.
+   */
   private StreamAppends appendsWithin(EventCodec caching, Duration left) {
     StreamEventStore view = left.equals(appendTimeout) ? this : within(left);
     return new StreamAppends(view.appends.attempts(), caching, limits, measurements);
@@ -239,7 +241,9 @@ final class StreamEventStore implements EventStore {
     return new AppendBatchResult(stored.events(), stored.currentVersion());
   }
 
-  /** Failures are exceptions of the event store, without a wrapper. */
+  /**
+   * Maps a stored outcome to the result. Any other outcome fails the stage with its own exception.
+   */
   private static <T> CompletionStage<T> resultOrThrow(
       CompletionStage<AppendOutcome> outcome, Function<AppendOutcome.Stored, T> answer) {
     return Stages.unwrapped(outcome.thenApply(done -> answer.apply(done.orThrow())));
@@ -266,7 +270,9 @@ final class StreamEventStore implements EventStore {
             .thenApply(AppendOutcomes::ofOnlyStream));
   }
 
-  /** An empty append that passes no method of {@link EventStore}, which tests may spy on. */
+  /**
+   * Makes this node the stream's owner by an empty append, which spies on the public API do not see.
+   */
   CompletionStage<?> claim(String streamId) {
     return resultOrThrow(send(AppendBatchInput.of(streamId, List.of())), stored -> stored);
   }

@@ -23,11 +23,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Asks streams for their versions, closed flags and metadata. Thread-safe. */
+/**
+ * Asks the actors of streams for their versions, closed flags and metadata, within the node's limit on concurrent calls. A refusal or a missing reply becomes an exception of the public API. Thread-safe.
+ */
 record StreamInfos(Streams streams) {
   private static final int MAX_CONCURRENT_QUERIES_PER_CALL = 64;
 
-  /** A stream's state, and what is known of its rows; see {@link SizedQuery.Answer}. */
+  /**
+   * A stream's state, a bound for the size of its rows, and whether its early answer was confirmed.
+   */
   record Sized(StreamReply.Info info, SizeBound sizes, boolean isPreviewSettled) {
     static Sized of(String streamId, SizedQuery.Answer answer) {
       if (answer.reply() instanceof StreamReply.Info info) {

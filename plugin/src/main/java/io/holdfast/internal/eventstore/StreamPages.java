@@ -14,13 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the stored events for one result of {@code readStream}. Thread-safe.
+ * Reads the stored events for one call of {@code readStream}, and warns if the result is truncated without the caller having asked for that. Thread-safe.
  *
- * <p>A result ends at a number of events, or at a number of bytes, so that a long stream cannot
- * fill the heap. The bytes have two limits: the caller's, and the node's {@code max-read-bytes}. If
- * the latter is {@code auto}, the user has chosen neither, and may take a cut result for the whole
- * stream. So that case logs a warning. Any other cut of a read without a limit logs one per entity
- * type.
+ * <p>A result is limited in its number of events and in its bytes, so that a long stream cannot fill the heap. A caller that is unaware of these limits may take a truncated result for the whole stream. So a warning is logged whenever the node's {@code max-read-bytes} truncates a result while that setting is {@code auto}. Any other truncation of a read without a limit is logged once per entity type.
  */
 public final class StreamPages {
   private static final Logger LOG = LoggerFactory.getLogger(StreamPages.class);
@@ -71,7 +67,9 @@ public final class StreamPages {
             });
   }
 
-  /** Call it for a result whose caller has limited neither its events nor its bytes. */
+  /**
+   * Warns of a truncated result. Call it only if the caller has limited neither events nor bytes.
+   */
   void warnIfCut(String streamId, Page page, int maxEvents) {
     boolean hasWarned = bytes.isAuto() && page.events().size() < maxEvents;
     if (page.continueFrom().isPresent()
@@ -84,7 +82,9 @@ public final class StreamPages {
     }
   }
 
-  /** The read must not fail instead: its caller may be one that continues with the next page. */
+  /**
+   * Only warns, and does not fail: the caller may well continue with the next page.
+   */
   private void warn(String streamId, Page page) {
     LOG.warn(
         "readStream returns only {} events of stream '{}', because more would exceed {} bytes. Continue at continueFrom(), or use readWholeStream or streamEvents. Set {}.max-read-bytes to choose the limit and end this warning",

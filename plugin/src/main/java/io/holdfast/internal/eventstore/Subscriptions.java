@@ -31,9 +31,9 @@ import org.apache.pekko.stream.javadsl.RestartSource;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Endless sources of events, which store no progress, unlike durable subscriptions. Each event is
- * {@code Ready} to decode: its keys are loaded. After a storage failure, a source continues where
- * it was. It fails if it meets damage. Thread-safe.
+ * Creates the endless sources behind {@code subscribeToStream} and {@code subscribeAll}. Unlike durable subscriptions, they store no progress. After a transient storage failure, a source restarts with backoff after its last delivered event. It fails if it meets damaged data.
+ *
+ * <p>Events are emitted with their encryption keys loaded, but not yet decoded. Thread-safe.
  */
 final class Subscriptions {
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
@@ -82,7 +82,7 @@ final class Subscriptions {
     private final long fromVersion;
     private volatile boolean begun;
     private volatile long nextVersion;
-    private volatile long oldestMillis; // What maxAge kept when the subscription began.
+    private volatile long oldestMillis; // The limit of maxAge when the subscription began.
 
     StreamRun(String streamId, long fromVersion) {
       this.streamId = streamId;
@@ -131,7 +131,9 @@ final class Subscriptions {
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
-  /** A known position needs no read, so its source may start before storage is available. */
+  /**
+   * Resolves an offset such as "now". A plain position needs no read, and so no available storage.
+   */
   private CompletionStage<FeedOffset> resolve(FeedFilter filter, FeedOffset from) {
     boolean isKnown = FeedPosition.of(from).isKnown();
     return isKnown ? CompletableFuture.completedFuture(from) : streams.stored().find(filter, from);
@@ -150,8 +152,7 @@ final class Subscriptions {
   }
 
   /**
-   * A restart resumes after the last delivered event. With a filter, the feed may fail far beyond
-   * that event. {@code resumeAt} then skips ahead, so that the gap is not read again.
+   * Reads until a failure, and updates {@code resumeAt} for the restart. With a filter, the feed may fail far beyond the last delivered event. The restart then skips that stretch.
    */
   private Source<Ready<FeedItem>, NotUsed> followUntilFailure(
       FeedFilter filter, AtomicReference<FeedOffset> resumeAt) {
@@ -173,7 +174,7 @@ final class Subscriptions {
         .mapError(
             FeedInterruptedException.class,
             failure -> {
-              // Skips nothing while events that were read are undelivered, waiting for keys.
+              // Skip ahead only if no event that was read is still waiting for its keys.
               resumeAt.compareAndSet(lastRead.get(), failure.offset());
               return failure;
             })

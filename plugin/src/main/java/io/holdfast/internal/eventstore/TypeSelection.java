@@ -19,18 +19,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects events by the types that upcasters give them. Storage knows only stored types, so it is
- * asked for all that may become a wanted one, and their events are decoded to find out. An upcaster
- * that declares nothing may produce any type. Immutable.
+ * Filters events by their type after upcasting. Storage can filter only by the stored type, so this class widens the reader's query to all types that an upcaster may turn into a wanted one. It then decodes those events, and drops the unwanted results. Immutable.
  *
- * <p>An upcaster may split an event into <em>parts</em>, such as Ordered into Created and Paid. A
- * reader of the stored type, Ordered, gets both. A reader of Paid gets only that part.
+ * <p>Each upcaster can declare the types that it produces, in a {@link TypeChange}. One that declares nothing may produce any type.
  *
- * <p>A {@link TypeChange} is one upcaster's declaration. A <em>ready</em> codec has the encryption
- * keys for the event.
+ * <p>An upcaster may also split an event into <em>parts</em>, such as Ordered into Created and Paid. A reader of the stored type, Ordered, gets both. A reader of Paid gets only that part.
  */
 public final class TypeSelection {
-  /** The advice for an event that may or may not be wanted. */
+  /**
+   * The advice in the error for an unreadable event that was read only because of an upcaster.
+   */
   static final String DECLARE =
       "declare which types the upcasters of this type produce, with upcaster(type, version, produces, upcaster)";
 
@@ -72,7 +70,9 @@ public final class TypeSelection {
             .toList());
   }
 
-  /** The types, and those that lead to one of them in any number of steps. */
+  /**
+   * The given types, and all types that upcasters turn into one of them in any number of steps.
+   */
   static Set<String> sources(List<TypeChange> changes, Set<String> types, boolean withUndeclared) {
     Set<String> sources = new HashSet<>(types);
     int known;
@@ -116,7 +116,9 @@ public final class TypeSelection {
     return declared.matches(event.type(), event.tags());
   }
 
-  /** Whether an upcaster takes the event, as far as its type and content type tell. */
+  /**
+   * Whether an upcaster applies to the event, judging by its type and schema version.
+   */
   boolean mayChange(EventData event) {
     int version = EncryptedForms.jsonVersion(event.payload()); // 0 if it is not JSON
     for (TypeChange change : changes) {
@@ -129,9 +131,8 @@ public final class TypeSelection {
   }
 
   /**
-   * The wanted parts of an event that storage has selected. An erased event is wanted if its type
-   * is declared to become a wanted one.
-   *
+   * Decodes an event that storage has selected, and returns its wanted parts. An erased event is wanted if its type is declared to become a wanted one.
+   * @param ready a codec that has the event's encryption keys
    * @throws UnreadableEventException as {@link EventCodec#decode} does
    */
   List<StreamDomainEvent<?>> decode(

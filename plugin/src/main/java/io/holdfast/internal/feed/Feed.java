@@ -75,22 +75,13 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All events of all streams of a store, read from the logs of all writers. The logs also say which
- * durable states have changed. An actor system has one feed for each store, so that its readers
- * share what they read. Thread-safe.
+ * The entry point to the feed, the sequence of all events of all streams in a store. Each writer records its batches in a log of its own, and the feed merges these logs. An offset is therefore a position in each log. The logs also say which durable states have changed. An actor system has one {@code Feed} per store, so that its readers share caches. Thread-safe.
  *
- * <p>The feed delivers every acknowledged event, and no event that can vanish. Each stream's events
- * are delivered in order and without gaps the first time. A batch that is logged twice is delivered
- * once, unless the offset leaves open whether the reader has had it.
+ * <p>The feed delivers every acknowledged event, and no event that can vanish. Each stream's events are delivered in order and without gaps the first time. A batch that is logged twice is delivered once, unless the offset does not show whether the reader has had it.
  *
- * <p>A source can be run any number of times and reads only on demand. It fails with a {@link
- * StorageException}, or with an {@link IllegalArgumentException} if {@code journal.feed} is off,
- * the offset belongs to another store, or rows that it needs are deleted.
+ * <p>A source can be run any number of times and reads only on demand. It fails with a {@link StorageException}, or with an {@link IllegalArgumentException} if {@code journal.feed} is off, the offset belongs to another store, or rows that it needs are deleted.
  *
- * <p>Each run resolves its offset to a {@link FeedRange} of log positions. {@link #logRows} finds
- * the wanted batches there, and {@link #pages} fetches their events. Two kinds of offsets need a
- * step before that. <em>Streams first</em> scans the stored streams. A <em>merged</em> offset has a
- * separate place for each of several ranges of slices, which first catch up with the logs' end.
+ * <p>Each run resolves its offset to a {@link FeedRange} of log positions. {@link #logRows} finds the wanted batches there, and {@link #pages} fetches their events. Two kinds of offsets need an extra step first. {@link FeedOffset#streamsFirst} scans the stored streams. A merged offset, which combines the offsets of several readers with different slices of the streams, first lets each range of slices catch up with the end of the logs.
  */
 public final class Feed {
   /** The most memory for shared pages of the logs, and again for those of copies. */
@@ -101,16 +92,20 @@ public final class Feed {
   private final FeedSettings settings;
   private final Clocks clocks = Clocks.system();
   private final LogCache logs;
-  private final LogCursor.Node node; // The parts that all cursors of this node share.
+  private final LogCursor.Node node; // Shared by all cursors of this node.
   private final CopyReads copies; // Fetches events from the table event_copies.
   private final StateReads states;
   private final EntryReads reads; // Fetches events without a copy from their streams.
   private final Measurements measurements;
 
-  /** Where all logs end now. Readers that begin together, as for counting lags, share the read. */
+  /**
+   * The current ends of all logs. Readers that start at the same time share one read.
+   */
   private final SharedRead<FeedSnapshot> logEnds;
 
-  /** Sources may run in another actor system, where nothing else would end them with this one. */
+  /**
+   * Fails all sources when this actor system terminates, even those that run in another one.
+   */
   private final SharedKillSwitch systemEnd = KillSwitches.shared("holdfast-feed");
 
   private final boolean isEnabled;
@@ -121,7 +116,7 @@ public final class Feed {
     this.system = system;
     this.storage = CassandraStorage.of(system, store);
     this.settings = FeedSettings.of(sections);
-    // These pages are kept in addition to the bytes that reads hold.
+    // The caches are in addition to the memory budget for reads.
     long sharedBytes = Math.min(MAX_SHARED_BYTES, storage.maxReadBytes() / 8);
     this.logs =
         new LogCache(
@@ -151,7 +146,9 @@ public final class Feed {
             SharedThreads.workers());
   }
 
-  /** Tells the logs of the rows that this node stores, and of the notifications that it gets. */
+  /**
+   * Connects the cache to the log rows that this node writes, and to other nodes' notifications.
+   */
   public static void notifyOfRows(LogCache logs, ActorSystem system, CassandraStorage storage) {
     storage.onLogRow(logs::written);
     logs.firstReader().thenRun(() -> HintReceiver.start(system, storage.keyspace(), logs::hinted));
@@ -185,7 +182,9 @@ public final class Feed {
     return FeedPosition.of(offset).merged().isPresent();
   }
 
-  /** Finds where each of the filter's ranges of slices begins, and the end at which they meet. */
+  /**
+   * Finds where each range of slices starts, and the end of the logs up to which they catch up.
+   */
   private CompletionStage<MergedReads> resolveMerged(
       String storeId, FeedFilter filter, FeedOffset from) {
     SliceRange slices = filter.sliceRange();
@@ -342,8 +341,7 @@ public final class Feed {
   }
 
   /**
-   * The same for one reader. Known positions do not expire here: the reader finds out which rows it
-   * needs.
+   * The same for a reader with a filter. It does not check for deleted rows, because the reader may not need them.
    */
   public CompletionStage<FeedOffset> find(FeedFilter filter, FeedOffset from) {
     return resolve(from, filter);
@@ -370,7 +368,9 @@ public final class Feed {
         .thenApply(notDeleted -> from);
   }
 
-  /** When the last {@code events} events before a time begin; empty if the feed has fewer. */
+  /**
+   * The time of the first of the last {@code events} events before a time; empty if there are fewer.
+   */
   public CompletionStage<Optional<Instant>> findLatest(
       FeedFilter filter, Instant before, int events) {
     return storeId()
@@ -400,7 +400,7 @@ public final class Feed {
           .thenCompose(
               all -> new TimestampSearch(system, storage, since.get(), sought).logPositions(all));
     }
-    // A reader of the streams finds stored events there, and need not wait for their outcome.
+    // A reader that scans the streams first finds stored events there, so it waits only briefly.
     Duration wait = from.isStreamsFirst() ? settings.settleDelay() : settings.settleTimeout();
     return logEnds
         .get()
@@ -408,7 +408,9 @@ public final class Feed {
         .thenApply(now -> from.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now);
   }
 
-  /** The positions after these ends of the logs. Waits for their last rows to be decided. */
+  /**
+   * The start positions for a reader at these ends. Waits for the outcomes of the last rows.
+   */
   private CompletionStage<LogPositions> startAt(FeedSnapshot ends, Duration wait) {
     return new StartingPoint(storage, LogQueries.of(storage), clocks, wait)
         .find(ends, node.verdicts());

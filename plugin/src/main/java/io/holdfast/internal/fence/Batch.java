@@ -9,13 +9,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of one journal write for one stream. They are stored together or not at all.
- *
- * @param rows the rows, ascending; a sequence number that is missing between them belongs to a
- *     rejected event. Empty if all numbers of the batch do
- * @param transaction the transaction of which this is one stream's part; {@code null} for none
- * @param sizes of the stream's rows up to this batch, which the writer fills in
- * @param author of its last event
+ * The events of one atomic write to one stream: they are stored together or not at all. The batch also has the events' types and tags, which go into the writer log so that readers of the feed can filter without reading the events.
+ * @param rows the events' rows, ascending. A sequence number without a row belongs to a rejected event; the list is empty if all do
+ * @param transaction the transaction to which the batch belongs; {@code null} for none
+ * @param sizes a bound for the size of the stream's rows up to this batch; the writer sets it
+ * @param author who wrote its last event: the event store or a persistent actor
  */
 public record Batch<R>(
     String persistenceId,
@@ -36,7 +34,9 @@ public record Batch<R>(
     }
   }
 
-  /** A batch that the writer has not seen yet. */
+  /**
+   * A new batch, whose sizes and author are not set yet.
+   */
   public Batch(
       String persistenceId,
       long firstSequenceNr,
@@ -57,7 +57,9 @@ public record Batch<R>(
         Author.UNKNOWN);
   }
 
-  /** A batch of its own. */
+  /**
+   * A batch outside any transaction.
+   */
   public Batch(
       String persistenceId,
       long firstSequenceNr,
@@ -73,7 +75,9 @@ public record Batch<R>(
     return new Batch<>(persistenceId, first, last, List.of(), Set.of(), Set.of());
   }
 
-  /** The same events as one stream's part of a transaction. */
+  /**
+   * The same batch within a transaction.
+   */
   public Batch<R> asPartOf(UUID appendedWith) {
     return new Batch<>(
         persistenceId,
@@ -113,7 +117,9 @@ public record Batch<R>(
         known);
   }
 
-  /** The batch's log entry. {@code batchFirst} includes the filled numbers before its rows. */
+  /**
+   * The batch's entry in the writer log. {@code batchFirst} includes any fillers before its rows.
+   */
   LogEntry entry(long batchFirst, long epoch) {
     return new LogEntry(persistenceId, batchFirst, lastSequenceNr, epoch, eventTypes, tags);
   }

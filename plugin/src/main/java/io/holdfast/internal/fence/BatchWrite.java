@@ -23,25 +23,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one batch to a stream that the writer owns. It stores the rows. Then it starts two
- * requests in parallel: the batch's entry in the writer's log, and a fence read that begins after
- * the rows were stored. If {@linkplain FenceStorage#logsEarly storage allows it}, the entry is sent
- * beside the rows instead. The stream is in doubt from before the first request until the fence is
- * passed. If anything fails, it stays in doubt.
+ * Writes one batch of events to a stream that this writer owns. The batch is acknowledged after three requests have succeeded:
+ * <ol>
+ * <li>Store the events' rows.
+ * <li>Record the batch in the writer log, from which the feed is read. This follows step 1, or runs beside it for a single event if {@linkplain FenceStorage#logsEarly storage allows that}.
+ * <li>After step 1, make a <em>fence read</em>, which checks that no other writer has begun to take the stream over.
+ * </ol>
  *
- * <p>A rejected event uses up its sequence number. If a stream ends at 4 and the batch begins at 7,
- * rows without events, <em>fillers</em>, take 5 and 6. They are part of the batch if it has room
- * for them. Otherwise they form separate batches, each of which passes the fence before the next
- * one begins. A stream without events skips a gap of a whole batch or more instead, as if the
- * numbers were deleted.
+ * <p>The stream is marked as in doubt before the first request. If anything fails, it stays so, and accepts no write until it has been recovered.
  *
- * <p>The journal stores a filler before it reports the rejection, because the actor may then save a
- * snapshot at that number. Without fillers, a gap at the end of a partition would look like the end
- * of the stream. It could also put a previous owner's late batch into a partition that the next
- * owner does not clear.
+ * <p>A rejected event of a persistent actor uses up its sequence number, but storage allows no gaps. If a stream ends at 4 and the batch begins at 7, rows without events, <em>fillers</em>, take 5 and 6. They join the batch if it has room. Otherwise they form separate batches, each acknowledged before the next begins. An empty stream skips a gap of a whole batch or more instead, as if those events were deleted.
+ *
+ * <p>The journal stores a filler before it reports the rejection, because the actor may then save a snapshot at that number. Without fillers, a gap at the end of a partition would look like the end of the stream. It could also put a previous owner's late batch into a partition that the next owner does not clear.
  */
 final class BatchWrite<R> {
-  /** Logs a batch whose rows are in flight, and passes the fence. Transactions differ in this. */
+  /**
+   * Steps 2 and 3 for a batch whose rows are in flight. A transaction orders them differently.
+   */
   @FunctionalInterface
   private interface Acknowledgement {
     /** Calls {@code passFence}, which begins the fence read, only after {@code stored}. */
@@ -91,9 +89,7 @@ final class BatchWrite<R> {
   }
 
   /**
-   * Writes a part of a transaction. It is logged when the transaction is committed. If the
-   * transaction is aborted, the stream stays in doubt: the next claim clears the part, and until
-   * then the place and the epoch of its rows are used up.
+   * Writes a transaction's batch, and logs it only after the commit. After an abort, the stream stays in doubt, and the next claim deletes the batch's rows. Until then, their sequence numbers cannot be reused.
    */
   CompletionStage<Void> prepare(
       CachedStream stream, Batch<R> part, Supplier<CompletionStage<Decision>> decision) {
@@ -170,7 +166,9 @@ final class BatchWrite<R> {
             });
   }
 
-  /** The feed's copy; null without a feed, or after a deletion: only the first removes copies. */
+  /**
+   * A copy of the batch for readers of the feed. Null if the feed is off, or if the stream has had a deletion, because only a stream's first deletion removes copies.
+   */
   private @Nullable BatchCopy copy(
       CachedStream stream, Batch<R> batch, LogEntry entry, long position) {
     boolean mayCopy = stream.deletedTo() == 0 && position != StoredBatch.UNLOGGED;

@@ -15,16 +15,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes streams that nobody owns without a conditional write: new ones, and those that their owner
- * has {@linkplain Sealing sealed}. The writer adds its {@link Bid} to the stream's row and, once
- * the bid is stored, reads the row. The bid has won if nothing else has changed. If two writers bid
- * at the same time, the one that reads last finds the other. A full {@link Claim} flags the row
- * before it reads the bids, so either it finds a bid, or the bidder finds the flag. A writer that
- * loses must claim the stream in full. Thread-safe.
+ * Takes ownership of a stream without a costly conditional write. This works for streams that have no owner: new ones, and those whose owner has shut down gracefully and {@linkplain Sealing recorded that}. Thread-safe.
  *
- * <p>The bid for a new stream is a <em>birth</em>. It stays for ever, so a writer adds one only
- * after it has found that the stream has no row. If births were removed after a claim, a read could
- * find the row empty: one replica answers it before the claim, and another after the removal.
+ * <p>The writer adds its {@link Bid} to the stream's row with a plain write, and then reads the row back. It has won if nothing else has changed. If two writers bid at the same time, the one that reads last sees the other, so at most one wins. A loser must make a full {@link Claim}, with a conditional write. A claim flags the row before it reads the bids, so either it sees a bid, or the bidder sees the flag.
+ *
+ * <p>The bid for a new stream is a <em>birth</em>. It is never removed, so a writer adds one only after it has found that the stream has no row. If a claim removed births, a quorum read could find the row empty: one replica might answer before the claim, and another after the removal.
  */
 final class Bidding {
   /** The stream's row after a bid, and the writer's new ownership if the bid has won. */
@@ -72,7 +67,7 @@ final class Bidding {
     String id = stream.persistenceId;
     StreamOwnership expected = StreamOwnership.afterBids(before, List.of(bid));
     return storage
-        .announce(id, bid) // Stores the bid, and tells whether the keyspace admits older builds.
+        .announce(id, bid) // Stores the bid, and tells whether nodes of older releases may run.
         .thenCompose(olderBuildsMayRun -> readOutcome(id, expected, olderBuildsMayRun));
   }
 
@@ -88,7 +83,9 @@ final class Bidding {
                     : completedFuture(new Outcome(Optional.empty(), row)));
   }
 
-  /** If older builds may run, which know no births, a conditional write must store the winner. */
+  /**
+   * Older releases ignore bids. If they may run, a conditional write must store the winner.
+   */
   private CompletionStage<Optional<Tenure>> win(
       String id, StreamOwnership row, boolean olderBuildsMayRun) {
     return olderBuildsMayRun

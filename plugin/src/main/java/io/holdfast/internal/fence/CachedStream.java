@@ -16,23 +16,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that a writer remembers of one stream, and the queue of its operations on the stream.
- * They run one at a time, in the order of arrival.
+ * A writer's cache entry for one stream: its epoch (the number of the writer's period of ownership), its sequence numbers and properties, and a queue that runs operations on the stream one at a time.
  *
- * <p>Each request that could change the stream puts it in doubt first, and only a certain outcome
- * ends the doubt. So no failure needs handling to be safe: the stream just stays in doubt, and
- * accepts no write until a claim has given it a new epoch.
+ * <p>Each request that could change the stream first marks it as <em>in doubt</em>, and only a certain outcome removes the mark. So safety needs no failure handling: after any failure the stream stays in doubt, and accepts no write until the writer has claimed it again, with a new epoch.
+ * <ul>
+ * <li>{@code UNKNOWN} → {@code KNOWN}: {@link #foundNew}, {@link #foundOwned}. Back: {@link #forget}.
+ * <li>To {@code IN_DOUBT}: {@link #beginWrite} from {@code KNOWN}, or {@link #beginTakeover}.
+ * <li>{@code IN_DOUBT} → {@code KNOWN}: {@link #endWrite}, {@link #endTakeover}.
+ * </ul>
  *
- * <pre>
- *            foundNew, foundOwned            beginWrite
- *   UNKNOWN ---------------------&gt; KNOWN -----------------&gt; IN_DOUBT
- *      |    &lt;---------------------       &lt;-----------------    ^
- *      |           forget               endWrite, endTakeover  |
- *      +----------------------- beginTakeover -----------------+
- * </pre>
- *
- * <p>Only the running operation uses the fields that are neither guarded nor volatile. Operations
- * pass them on through the futures that order them.
+ * <p>Only the running operation uses the fields that are neither guarded nor volatile. The futures that order the operations make its changes visible to the next one.
  */
 final class CachedStream {
   /** Whether {@link #tenure} and {@link #content} can be trusted. */
@@ -58,7 +51,9 @@ final class CachedStream {
 
   private Author lastAuthor = Author.UNKNOWN; // of the same batch
 
-  /** The end at which the stream was last found while another writer had it. */
+  /**
+   * The result of the last read of the stream while another writer owned it.
+   */
   private ColdStreams.@Nullable End coldEnd;
 
   /** The epoch that this writer's latest takeover was to replace; 0 if there was none. */
@@ -73,7 +68,9 @@ final class CachedStream {
   /** The epoch of the batch in flight. */
   private volatile long writingEpoch = NOT_WRITING;
 
-  /** The {@linkplain FenceStorage#admitStream era} of the last operation. */
+  /**
+   * The node's {@linkplain FenceStorage#admitStream count of data losses} at the last operation.
+   */
   long era;
 
   /** The operations that wait or run. Only {@link StreamCache} uses it, under its lock. */
@@ -105,7 +102,9 @@ final class CachedStream {
     return know(found, isPurged() ? stored : stored.withPurgedTo(content.purgedTo()));
   }
 
-  /** The next operation must read the stream. A doubt stays. */
+  /**
+   * Makes the next operation read the stream from storage. A stream in doubt stays in doubt.
+   */
   void forget() {
     status = isInDoubt() ? Status.IN_DOUBT : Status.UNKNOWN;
   }
@@ -160,7 +159,9 @@ final class CachedStream {
     return this;
   }
 
-  /** Records that the stream is <em>purged</em>: the rows of all deleted events are removed. */
+  /**
+   * Records that the rows of all deleted events have been physically removed (purged).
+   */
   CachedStream purged() {
     content = content.withPurgedTo(content.deletedTo());
     return this;
@@ -235,13 +236,9 @@ final class CachedStream {
   }
 
   /**
-   * Whether this writer must not forget the stream, because the stream's row does not show what is
-   * in doubt or half deleted.
+   * Whether the cache must keep this entry, because storage does not show that a write is in doubt or that a deletion is incomplete.
    *
-   * <p>A doubt does not matter any more when another writer has claimed the stream since. This
-   * writer's conditional writes that may still be in flight expect an earlier epoch or no owner,
-   * and a bid has no meaning once the stream is claimed. So only another claim can make this writer
-   * the owner again, and a claim trusts no memory.
+   * <p>A write in doubt no longer matters once another writer has claimed the stream. Any conditional write of this writer that is still in flight expects an earlier epoch or no owner, and a late bid is ignored. So only a new claim can make this writer the owner again, and a claim uses no cached state.
    */
   boolean mustBeRemembered() {
     return !isPurged() || (isInDoubt() && !isTakenByOther());
@@ -309,7 +306,9 @@ final class CachedStream {
         highestSequenceNr(), deletedTo(), content.properties(), epoch(), sizes, lastAuthor);
   }
 
-  /** The search in the tests compares states by this string, so it has all that matters later. */
+  /**
+   * The model-checking tests compare states by this string, so it must include all relevant state.
+   */
   @Override
   public String toString() {
     StreamOwnership wonRow = tenure.wonRow();

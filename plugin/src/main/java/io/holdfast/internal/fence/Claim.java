@@ -20,53 +20,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Takes over one stream. If its owner has {@linkplain Sealing sealed} it, a {@linkplain Bidding
- * bid} is enough. Otherwise, or if the bid loses, the <em>full claim</em> takes these steps:
+ * Takes a stream over from its previous owner, which may be dead, paused or still writing. The claim needs no answer from that owner. It keeps every event that the owner has acknowledged, and makes sure that the owner's later writes never appear.
  *
+ * <p>Each period of ownership has a number, the <em>epoch</em>, which is also the write timestamp of its rows. The <em>tail</em> is the stream's last batch, and the <em>head</em> is the sequence number at which an epoch begins.
+ *
+ * <p>If the owner has shut down gracefully and {@linkplain Sealing sealed} its streams, a plain write, a {@linkplain Bidding bid}, is enough. Otherwise, or if the bid loses, a full claim follows:
  * <ol>
- *   <li>Flag the stream's row as contested, read it again, and revoke all its possible owners. No
- *       bid can win after the flag, and the read finds each bid that has won before it. The
- *       revocation is stored before anything else is changed, so that a claim that stops half-way
- *       always leaves an owner that is told of its loss. A writer that takes a stream from itself,
- *       because something is in doubt, writes a revocation as well: the writer knows of the claim,
- *       but readers without the actor do not, and would treat as settled what this claim is about
- *       to clear.
- *   <li>If no row of the previous epoch follows that epoch's head, repeat that epoch's own
- *       clearing, because its owner may have died before it.
- *   <li>Find the new head: read the tail, and every row of its batch. Missing rows fail the claim
- *       if they are {@linkplain LostBatches lost}. Otherwise the batch reached too few replicas,
- *       was never acknowledged, and the head lies before it. The head also lies before a batch
- *       whose transaction is aborted; the claim aborts an undecided one.
- *       <p>Then the {@link LogProof} finds the log rows that have the stream so far, and the
- *       <em>unproved</em> batches, which may be in no log. The feed must take those rows before
- *       this writer's next one, so they become dependencies before step 4, whatever its outcome is.
- *   <li>Store the new owner, epoch and head, if the stream's row is unchanged and the revocation is
- *       not old; otherwise begin again. The whole row must be unchanged: events that the previous
- *       owner has deleted since the row was read are not in the tail, and only the row says up to
- *       which number they went. A transaction that has checked the stream meanwhile is in the row
- *       as well, and must be decided first.
- *   <li>Clear the writes that the previous owner may still have on the wire, complete a deletion
- *       that it recorded and did not complete, and adopt the unproved batches.
+ * <li><b>Revoke.</b> Flag the stream's row as contested, so that no further bid can win. Read it again, and send a revocation to each possible owner. This comes first, so that the owner learns of its loss even if the claim stops half-way. A writer that reclaims its own stream revokes itself, too; otherwise direct readers would deliver events that the claim is about to delete.
+ * <li><b>Repeat the previous cleanup.</b> If the previous owner has written no row, it may have died before step 5 of its own claim. Delete the leftover rows for it.
+ * <li><b>Find the new head.</b> Read every row of the tail. If rows of an acknowledged batch are {@linkplain LostBatches lost}, fail. Any other incomplete batch was never acknowledged, so the head lies before it. The same holds for a batch of an aborted transaction, and the claim aborts an undecided one. Then {@link LogProof} finds the writer log rows that record the stream so far, and the batches that may be in no log. The feed must deliver those rows before this writer's next one, so they become its dependencies, whatever the outcome of step 4.
+ * <li><b>Take ownership.</b> Store the new owner, epoch and head with a conditional write. Start over if the revocation is old, or if anything in the row has changed: only the row shows a deletion or a transaction's version check that happened meanwhile.
+ * <li><b>Clean up.</b> Delete all older rows after the head, including those still in flight. Finish an interrupted deletion, and record the unlogged batches in this writer's log.
  * </ol>
  *
- * <p>The stream is in doubt from before step 4 until after step 5. A claim that stops in between is
- * made again from the beginning, never resumed.
+ * <p>A claim that fails during steps 4 and 5 leaves the stream in doubt. It is then repeated from the beginning, never resumed.
  *
- * <p>A seal is not enough for a bid if:
- *
+ * <p>A seal does not allow a bid if:
  * <ul>
- *   <li>it names the stream, or was stored with the feed off while the claimer has it on;
- *   <li>the stream's row is contested, has several bids, or has a birth and no batch of that
- *       writer;
- *   <li>the claimer has the stream in doubt, or a deletion was interrupted;
- *   <li>the last batch is incomplete, has another epoch than the row, or belongs to a transaction
- *       that is not committed;
- *   <li>the last row of the sealed log is missing, or the claimer is {@code holdfast repair}. After
- *       a restore, the tables may contradict a seal.
+ * <li>it lists the stream as in doubt, or was stored with the feed off while the claimer has it on;
+ * <li>the stream's row is contested, has several bids, or was created by a writer that stored no batch;
+ * <li>the claimer has the stream in doubt, or a deletion was interrupted;
+ * <li>the tail is incomplete, has another epoch than the row, or belongs to a transaction that is not committed;
+ * <li>the last row of the sealed log is missing, or the claimer is {@code holdfast repair}. After a restore, the tables may contradict a seal.
  * </ul>
  *
- * <p>A node hands its shards over before it ends its writer, so an owner that is still stopping has
- * no seal. Nor have the temporary writers of sweeps and of {@code Cleanup}.
+ * <p>A node hands its shards over before it ends its writer, so an owner that is still stopping has no seal. Nor do the temporary writers of sweeps and of {@code Cleanup}.
  */
 final class Claim {
   private static final int MAX_ATTEMPTS = 10;
@@ -114,7 +92,7 @@ final class Claim {
 
   CompletionStage<CachedStream> run(CachedStream stream, StreamOwnership previous) {
     Moment began = clocks.now();
-    stream.forget(); // Its cached state no longer counts. A doubt stays.
+    stream.forget(); // Drops the cached state. A stream in doubt stays in doubt.
     boolean mayBid =
         storage.hasBids() // The schema version allows bids for sealed streams.
             && !stream.isInDoubt()
@@ -130,7 +108,9 @@ final class Claim {
                     stream.persistenceId, previous, clocks.nanosSince(began), failure));
   }
 
-  /** No row can follow a sealed end, and the feed has all batches up to it. */
+  /**
+   * The cheap way. A sealed owner writes no more, and has logged all its batches.
+   */
   private CompletionStage<CachedStream> bid(CachedStream stream, ColdStreams.SealedEnd end) {
     StreamOwnership previous = end.row();
     long epoch = epochs.next(previous.epoch());
@@ -191,8 +171,7 @@ final class Claim {
   }
 
   /**
-   * Decides the transaction that has checked the stream without appending. It must not be committed
-   * when the stream has changed.
+   * Aborts a transaction that has checked the stream's version, unless it is decided. It must not commit after the stream has changed.
    */
   private CompletionStage<Void> decideCheckingTransaction(StreamOwnership previous) {
     UUID transaction = previous.checkedBy();
@@ -244,8 +223,7 @@ final class Claim {
   }
 
   /**
-   * Decides the transaction of which the last batch is a part. Nobody may guess the decision: the
-   * other streams go by what is stored. Returns the batch, or nothing after an abort.
+   * If the last batch belongs to a transaction, gets its stored decision, or aborts it. All participants must follow that one decision. Returns the batch, or empty after an abort.
    */
   private CompletionStage<Optional<StoredBatch>> decided(Optional<StoredBatch> batch) {
     UUID transaction = batch.isPresent() ? batch.get().transaction() : null;
@@ -301,7 +279,8 @@ final class Claim {
     StreamOwnership taken = previous.takenBy(writer, epoch, head);
     stream.beginTakeover(previous, epoch, head);
     ownLog.addDependencies(proved.after());
-    // If this writer dies before it adopts, others notice that only if it is on the list.
+    // Register this writer first, so that others notice if it dies before it has logged these
+    // batches.
     CompletionStage<?> listed =
         proved.unproved().isEmpty() ? completedFuture(null) : ownLog.register();
     return listed

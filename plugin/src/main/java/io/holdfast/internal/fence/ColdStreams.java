@@ -16,22 +16,18 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the state of a stream that another writer wrote last, as after each restart. Writes
- * nothing. Thread-safe.
+ * Reads the version of a <em>cold stream</em>, one that another writer wrote last, without taking it over. After a restart all streams are cold, and a takeover for each query would be costly. Writes nothing. Thread-safe.
  *
+ * <p>The difficulty is the stream's last batch, the <em>tail</em>, which a concurrent takeover may still delete. {@link LastBatch} has the rule that proves it <em>settled</em>, which means final. If the proof fails, the result is empty, and the caller must claim the stream.
  * <ul>
- *   <li>{@link StreamLoader} calls {@link #read} for a query. It makes the reads that {@link
- *       LastBatch} demands, and remembers the end, so that {@link #readAgain} need only find it
- *       unchanged.
- *   <li>{@link Claim} calls {@link #findSealedEnd}. An owner's {@linkplain Sealing seal} says that
- *       it has stopped in order, so the stream can be taken cheaply. The seal is read before the
- *       last batch.
+ * <li>A query calls {@link #read}. The result is cached, so that {@link #readAgain} need only check that nothing has changed.
+ * <li>A claim calls {@link #findSealedEnd}. A {@linkplain Sealing seal} records that the owner has shut down gracefully, which allows a cheap takeover. It is read before the tail.
  * </ul>
- *
- * <p>If reads cannot prove the end settled, the result is empty, and a full claim must decide.
  */
 final class ColdStreams {
-  /** The settled end that a stream had while it had this row. */
+  /**
+   * The last settled sequence number of a stream, and the stream's row at that time.
+   */
   sealed interface End {
     StreamOwnership row();
 
@@ -43,13 +39,14 @@ final class ColdStreams {
     }
   }
 
-  /** The owner may append after it. */
+  /**
+   * The owner may still be running, and may append more.
+   */
   record OpenEnd(StreamOwnership row, long head) implements End {}
 
   /**
-   * Nothing follows it until the row changes.
-   *
-   * @param after positions by writer log. A feed reader that has reached them has the whole stream
+   * The owner has shut down, so nothing is appended until the row changes.
+   * @param after a position for each writer log. A feed reader that has reached them has the whole stream
    */
   record SealedEnd(StreamOwnership row, long head, Map<UUID, Long> after) implements End {}
 
@@ -137,8 +134,7 @@ final class ColdStreams {
   }
 
   /**
-   * A sealed owner's batches were acknowledged before the tail was read. No revocation matters, so
-   * the row needs to follow only the tail.
+   * Runs the checks in parallel. That is safe for a sealed owner, whose batches were all acknowledged before the tail was read.
    */
   private CompletionStage<Boolean> checkSideBySide(
       CachedStream stream, Tail tail, SealedEnd end, Preview preview) {
@@ -166,8 +162,9 @@ final class ColdStreams {
   private static End end(StreamOwnership row, Tail tail, @Nullable Seal seal) {
     long head = Math.max(row.settledTo(), tail.sequenceNr()); // settledTo: its head or deletion
     boolean ownerHasBatch = head > row.settledTo();
-    // A birth may time out, and arrive after its writer has found no row and dropped its doubt.
-    // The seal then seems to cover a stream that the writer never won. Only a batch rules that out.
+    // A write that creates the stream may time out and arrive late, after its writer has found no
+    // row and forgotten it. The seal then seems to cover a stream that the writer never owned. Only
+    // a batch of that writer rules this out.
     if (seal == null || (!ownerHasBatch && row.hasOnlyBirths())) {
       return new OpenEnd(row, head);
     }

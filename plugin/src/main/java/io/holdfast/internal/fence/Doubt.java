@@ -2,8 +2,7 @@
 package io.holdfast.internal.fence;
 
 /**
- * A stream that a writer has in doubt, and on which no operation runs.
- *
- * @param lastOperation only tells this doubt from a later one of the same stream
+ * Names a stream whose last write failed with an unknown outcome, and that nothing is recovering at the moment. The journal claims such streams in the background, so that a batch that was stored after all reaches the feed.
+ * @param lastOperation an opaque token, which distinguishes this failure from a later one of the same stream
  */
 public record Doubt(String persistenceId, Object lastOperation) {}

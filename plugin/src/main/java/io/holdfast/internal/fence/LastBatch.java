@@ -15,52 +15,39 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one rule that tells a reader whether the last batch of a stream is <em>settled</em>: no claim
- * can remove it any more. It keeps {@link Invariant#TRUE_ANSWERS}.
+ * Tells a reader whether the last batch of a stream is <em>settled</em>, so that it may be delivered: no takeover of the stream can delete it any more.
  *
- * <p><b>The problem.</b> An owner begins a batch only after the previous one was acknowledged, so
- * all batches but the last are settled. The last one may have arrived after a claimer read the
- * tail. That claimer is about to clear it, so a reader must not deliver it.
+ * <p><b>The problem.</b> A stream's owner begins a batch only after the previous one was acknowledged, so all batches but the last are settled. The last one may have arrived after a new owner read the stream's end. The new owner is about to delete it, so a reader must not deliver it.
  *
- * <p><b>The idea.</b> A claimer revokes the owner before it reads the tail. So a reader reads in
- * the opposite order:
- *
+ * <p><b>The idea.</b> A new owner first stores a revocation of the old owner's epoch (its period of ownership), and then reads the stream's end. So a reader reads in the opposite order:
  * <ol>
- *   <li>the stream's row;
- *   <li>every row of the last batch, which makes the batch readable at quorum;
- *   <li>the {@link Evidence}. If the batch's epoch is not revoked, each claimer will read the tail
- *       after step 2, and keep the batch;
- *   <li>the stream's row again. A revocation may be gone once the stream has a later epoch, so if
- *       step 3 came too late, this read shows that epoch.
+ * <li>the stream's row, which names the owner and its epoch;
+ * <li>every row of the last batch, so that read repair brings it to a quorum;
+ * <li>the revocations ({@link Evidence}). If the batch's epoch is not revoked, any new owner will read the stream's end after step 2, and keep the batch;
+ * <li>the stream's row again. A revocation is removed after the takeover, so if step 3 came too late, this read shows the new epoch.
  * </ol>
  *
- * <p>Both rows must name the batch's writer together with its epoch, because a claim may draw the
- * epoch of a bid that has lost.
+ * <p>Both reads of the row must name the batch's writer as well as its epoch, because two writers may choose the same epoch.
  *
- * <p>For a part of a transaction, the evidence is the decision instead. A transaction is committed
- * only after all its parts have passed the fence, so every claim finds them.
+ * <p>For a batch in a transaction, step 3 reads the decision instead. A transaction commits only after each participant has confirmed its ownership, so every new owner finds the batch.
  *
- * <p>If these steps leave a doubt, or the batch lacks data, only {@linkplain #verdictByOutcome its
- * recorded outcome} can settle it.
+ * <p>If these steps prove nothing, or the batch is incomplete, only {@linkplain #verdictByOutcome its recorded outcome} can settle it.
  *
- * <p><b>An example.</b> B revokes A, and finds event 4 as the tail. Then A's event 5 arrives. A
- * reader that finds event 5 also finds the revocation, or B's epoch. It delivers the events up to
- * 4.
+ * <p><b>An example.</b> B revokes A, and finds that the stream ends at event 4. Then A's event 5 arrives. A reader that finds event 5 also finds the revocation or B's epoch, and delivers only the events up to 4.
  *
- * <p>Three classes make these reads: {@link SettledReads} for one stream, {@link ScannedStreams}
- * for many at a time, and {@link ColdStreams} for a writer that does not own the stream.
- *
- * @param writer the one that the batch names. If several have bid for the stream, the row does not
- *     tell which of them has won
+ * <p>Three classes make these reads: {@link SettledReads} for one stream, {@link ScannedStreams} for many at a time, and {@link ColdStreams} for a writer that does not own the stream.
+ * @param writer the writer that stored the batch
  */
 record LastBatch(String persistenceId, UUID writer, long epoch, @Nullable UUID transaction) {
   enum Verdict {
     SETTLED,
     /**
-     * The batch is a part of a transaction that is aborted or undecided. It is not acknowledged.
+     * The batch belongs to a transaction that is aborted or undecided.
      */
     UNCOMMITTED,
-    /** A claim has begun or ended, which may keep the batch or clear it. */
+    /**
+     * A takeover has begun or ended, which may keep the batch or delete it.
+     */
     IN_DOUBT
   }
 
@@ -93,8 +80,7 @@ record LastBatch(String persistenceId, UUID writer, long epoch, @Nullable UUID t
   }
 
   /**
-   * Judges by the outcome in the log, or by a transaction's decision. No claim clears a batch that
-   * was acknowledged. An open entry proves nothing: its batch may have come too late for a claim.
+   * Judges by the outcome that the writer log or a transaction's decision records. No takeover deletes an acknowledged batch. A log entry without an outcome proves nothing.
    */
   Verdict verdictByOutcome(StreamOwnership before, Outcome outcome) {
     return outcome == Outcome.ACKNOWLEDGED && isOfOwner(before)
@@ -106,7 +92,9 @@ record LastBatch(String persistenceId, UUID writer, long epoch, @Nullable UUID t
     return row.owners().contains(new Owner(writer, epoch));
   }
 
-  /** The best verdict that step 4 can lead to. A reader saves that step if it cannot help. */
+  /**
+   * The verdict if step 4 finds the row unchanged. A reader skips that step if it cannot help.
+   */
   Verdict verdictIfUnchanged(StreamOwnership before, Evidence evidence) {
     return verdict(before, evidence, Optional.of(before));
   }
@@ -126,11 +114,8 @@ record LastBatch(String persistenceId, UUID writer, long epoch, @Nullable UUID t
   }
 
   /**
-   * Takes step 3 with at most one request, for a caller that otherwise makes a full claim. Only a
-   * stored commit counts, because that claim must store a lost one again for the other streams.
-   *
-   * @param isSealed whether the owner's seal was read before the batch. Then the batch is
-   *     acknowledged, and no revocation matters
+   * Takes step 3 with at most one request, for a caller that otherwise claims the stream. Only a stored commit counts here: if a restore has lost it, that claim must store it again for the other participants.
+   * @param isSealed whether the owner was known to have shut down gracefully before the batch was read. The batch is then acknowledged, and revocations do not matter
    */
   CompletionStage<Evidence> readDirectEvidence(FenceStorage<?> storage, boolean isSealed) {
     if (transaction != null) {

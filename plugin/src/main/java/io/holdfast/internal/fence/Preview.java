@@ -5,12 +5,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Shows the probable result of one {@link Writer#read} while its last check is in flight, so that
- * the caller can read the events meanwhile. Only the stream's running operation uses it.
+ * Saves a reader a round trip. It passes on the probable result of one {@link Writer#read} while the last check is still in flight, so that the caller can already read the events. Only the stream's running operation uses it.
  *
- * <p>The caller may use those events only if that same check <em>confirms</em> the preview: they
- * were then settled when it was shown. An equal result is not enough. A claim may have cleared the
- * last batch, and the new owner may have stored another one in its place.
+ * <p>The caller may use those events only if that same check succeeds, and so confirms the preview. An equal final result is not enough: a takeover may have deleted the last batch, and the new owner may have stored another one with the same versions.
  */
 public final class Preview {
   private final Consumer<RecoveredStream> onShown;

@@ -15,21 +15,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a {@link Writer}'s memory of a stream up to date, in the cheapest way that an operation
- * allows. Methods that get a stream must be called in that stream's queue. Thread-safe.
- *
+ * Loads a stream's state into a {@link Writer}'s cache, in the cheapest way that the operation allows. The cheap way is a <em>fence read</em>, which checks that no other writer has revoked the cached ownership. The costly way is a {@link Claim}, which takes the stream over.
  * <ul>
- *   <li>A recovery calls {@link #own}. A fence read confirms the memory; otherwise a {@link Claim}
- *       follows.
- *   <li>A query calls {@link #read}. It does the same, but leaves another writer's settled stream
- *       with that writer.
- *   <li>A write calls {@link #loaded}, which trusts the memory, because the write's own fence read
- *       follows. It takes no stream from another node: the actor has decided on its own state, and
- *       must recover first.
+ * <li>A recovery calls {@link #own}, which tries the fence read, and otherwise claims the stream.
+ * <li>A query calls {@link #read}, which does the same, but leaves another writer's stream with that writer if its last batch is final.
+ * <li>A write calls {@link #loaded}, which trusts the cache, because the write's own fence read follows. It never takes a stream from another node: the actor's state may be outdated then, so it must recover first.
  * </ul>
  *
- * <p>The writer's cache may <em>forget</em> a stream that it still owns. It then <em>resumes</em>
- * its epoch by reads alone. {@code asked} is when a request began; the fence limits its age.
+ * <p>The cache may evict a stream that the writer still owns. The writer then restores the entry by reads alone, and keeps its epoch, the number of its period of ownership.
+ *
+ * <p>Methods that take a stream must be called from that stream's queue of operations. Their parameter {@code asked} is when the request began; one that is too old is not confirmed. Thread-safe.
  */
 final class StreamLoader {
   private final FenceStorage<?> storage;
@@ -40,7 +35,9 @@ final class StreamLoader {
   private final Claim claim;
   private final WriterListener listener;
 
-  /** The former writer. Its streams are taken over with the next request, without a recovery. */
+  /**
+   * The loader of the writer that this one replaced. Its streams are taken over when next used.
+   */
   private volatile @Nullable StreamLoader predecessor;
 
   StreamLoader(
@@ -75,7 +72,9 @@ final class StreamLoader {
     return test.test(writerId) || (former != null && test.test(former.writerId));
   }
 
-  /** Precedes each operation. In a new era, the stream is lost unless its row has its epoch. */
+  /**
+   * Precedes each operation. If the node has learned of a data loss since the last one (a new <em>era</em>), the cached ownership counts only if the stream's row still has its epoch.
+   */
   CompletionStage<?> admit(CachedStream stream, boolean isWrite) {
     return storage
         .admitStream(stream.persistenceId, isWrite)
@@ -124,7 +123,9 @@ final class StreamLoader {
                         .thenCompose(row -> readOrRecover(stream, row, preview)));
   }
 
-  /** Reads another writer's stream if it can. Recovers an own one, to decide writes in doubt. */
+  /**
+   * Reads another writer's stream if possible. Recovers an own one, to resolve writes in doubt.
+   */
   private CompletionStage<FoundStream> readOrRecover(
       CachedStream stream, Optional<StreamOwnership> row, Preview preview) {
     if (row.isEmpty()) {
@@ -148,7 +149,9 @@ final class StreamLoader {
     return new FoundStream(stream.recovered(), /* isRecovered= */ true);
   }
 
-  /** Whether a fence read confirms the memory. A new stream has epoch 0, and no owner. */
+  /**
+   * Whether a fence read confirms the cached ownership. A new stream has epoch 0, and no owner.
+   */
   private CompletionStage<Boolean> isStillOwned(
       CachedStream stream, Moment asked, Preview preview) {
     return stream.isKnown() && stream.epoch() > 0 && !mustBeClaimed(stream)
@@ -165,9 +168,7 @@ final class StreamLoader {
   }
 
   /**
-   * Like {@link #loadedForWrite}, but reads a stream again that was new. Another writer may have
-   * created it since, which causes no revocation. A doubt stays: the row of a stream that this
-   * writer has begun to create may be stored later.
+   * Like {@link #loadedForWrite}, but rereads a stream that did not exist. Another writer may have created it since, which causes no revocation. A stream in doubt is not reread: this writer's attempt to create it may still be stored.
    */
   CompletionStage<CachedStream> reloaded(CachedStream stream) {
     return StorageException.withoutEffect(
@@ -185,7 +186,9 @@ final class StreamLoader {
     return stream.isInDoubt() || (stream.isKnown() && stream.isLost(stream.epoch()));
   }
 
-  /** Goes by the stream's row, not the memory. Only a recovery may claim from another node. */
+  /**
+   * Reads the stream's row, ignoring the cache. Only a recovery may claim from another node.
+   */
   private CompletionStage<CachedStream> refresh(CachedStream stream, boolean isRecovery) {
     return storage
         .readOwnership(stream.persistenceId)
@@ -264,8 +267,7 @@ final class StreamLoader {
   }
 
   /**
-   * Reads the state of a forgotten stream. It reads the row again after the tail, and starts over
-   * if that has changed: the tail may then be another writer's, and need not be settled.
+   * Restores the state of an evicted stream that this writer still owns. It reads the stream's last batch and then its row again. If the row has changed, it starts over, because that batch may be another writer's, and may not be final.
    */
   private CompletionStage<CachedStream> resumeEpoch(
       CachedStream stream, StreamOwnership row, boolean isRecovery) {

@@ -12,27 +12,20 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row of a stream in {@code streams}: its owner, the owner's epoch, and the stream's head when
- * that epoch began.
+ * A stream's row in the table {@code streams}, which says who may write to the stream. Each period of ownership has a number, the <em>epoch</em>. Immutable.
  *
- * <p>A stream is <em>claimed</em> if a conditional write has stored its present owner. Otherwise
- * its row has {@linkplain Bidding bids}: plain writes that take a stream without an owner, of which
- * at most one has won. Each bid names the <em>ended epoch</em>, that of the previous owner, and
- * only the bids for the latest one count. For example, A creates the stream with a bid in epoch 10,
- * and stops in order. B and C both bid for the ended epoch 10, and are now the possible {@link
- * #owners} until the next conditional write.
+ * <p>A writer becomes the owner in one of two ways. A conditional write stores it as the owner; the stream is then called claimed. Or, if the stream is new or its owner has shut down gracefully, the writer adds a <em>bid</em> with a plain write, which is cheaper. At most one bid wins, but the row does not show which. Each bid names the epoch that has ended, and only the bids for the latest ended epoch count.
  *
- * @param owner the writer that owns the stream; of several bidders, that with the highest epoch
+ * <p>For example, A creates the stream with a bid in epoch 10, and shuts down. B and C both bid for the ended epoch 10, and are the possible {@link #owners} until the next conditional write.
+ * @param owner the writer that owns the stream; of several bidders, the one with the highest epoch
  * @param epoch the owner's epoch, in microseconds since 1970
  * @param head the highest sequence number when the epoch began; always the end of a batch
  * @param deletedTo events up to this sequence number are deleted; 0 for none
- * @param properties the data that the stream's actor keeps with the stream, opaque to the protocol;
- *     {@code null} for nothing
- * @param bids those for the latest ended epoch, ascending; empty if the stream is claimed
- * @param checkedBy the last transaction that checked the stream's version without appending; {@code
- *     null} for none. Until it is decided, nobody may change the stream
- * @param claimedEpoch the epoch that the last conditional write has stored; 0 if there was none
- * @param isContested whether a full claim has begun since that write, so that no bid can win
+ * @param properties opaque data that the stream's actor keeps with the stream; {@code null} for none
+ * @param bids the bids for the latest ended epoch, ascending; empty if the stream is claimed
+ * @param checkedBy the last transaction that checked the stream's version without appending; {@code null} for none. Until it is decided, nobody may change the stream
+ * @param claimedEpoch the epoch that the last conditional write stored; 0 if there was none
+ * @param isContested whether a writer has begun a conditional takeover since then, so that no bid can win
  */
 public record StreamOwnership(
     UUID owner,
@@ -44,7 +37,9 @@ public record StreamOwnership(
     @Nullable UUID checkedBy,
     long claimedEpoch,
     boolean isContested) {
-  /** Stands for a missing cell {@code contested}. */
+  /**
+   * The value for a row whose column {@code contested} is not set.
+   */
   public static final long NEVER_CONTESTED = -1;
 
   private static final Comparator<Bid> ORDER =
@@ -63,9 +58,8 @@ public record StreamOwnership(
 
   /**
    * Interprets the stored cells. Empty if nobody has begun to create the stream.
-   *
    * @param claimed the cells of conditional writes; {@code null} if there are none
-   * @param allBids the births and other bids, including outdated ones
+   * @param allBids all bids, including those that created the stream and outdated ones
    * @param contestedIn the latest {@link #claimedEpoch} in which a full claim has begun
    */
   public static Optional<StreamOwnership> of(
@@ -115,7 +109,9 @@ public record StreamOwnership(
         owner, epoch, last.head(), deletedTo, properties, bids, checkedBy, claimedEpoch, false);
   }
 
-  /** The sequence number up to which this row alone shows the stream to be settled. */
+  /**
+   * The sequence number up to which this row alone proves the stream's history to be final.
+   */
   public long settledTo() {
     return Math.max(head, deletedTo);
   }
@@ -124,7 +120,9 @@ public record StreamOwnership(
     return bids.isEmpty();
   }
 
-  /** Whether neither a conditional write nor a later bid has followed the stream's creation. */
+  /**
+   * Whether the row has only the bids that created the stream (births), and no later takeover.
+   */
   public boolean hasOnlyBirths() {
     return !bids.isEmpty() && bids.get(0).isBirth();
   }
@@ -151,7 +149,9 @@ public record StreamOwnership(
     return owners().stream().anyMatch(one -> one.epoch() == written);
   }
 
-  /** Compares the writers too, because a claim may draw the epoch of a bid that has lost. */
+  /**
+   * Whether the owner of epoch {@code written} is still an owner in a later row. It compares the writers too, because a claim may happen to choose the same epoch as a bid that lost.
+   */
   boolean keepsOwner(long written, StreamOwnership later) {
     return owners().stream()
         .filter(later.owners()::contains)

@@ -17,23 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the journal's operations on its current {@link Writer}, and first replaces an unfit one:
+ * Holds the journal's current {@link Writer}, and replaces it when it can no longer be used. A writer is the identity under which this node owns streams. Other nodes take a stream from it by putting a revocation into its inbox, a partition that it reads after each write. Thread-safe.
  *
+ * <p>A writer is replaced in three cases:
  * <ul>
- *   <li>An <em>expired</em> writer has not reached Cassandra for a day. It may have missed
- *       revocations, which tell it of lost streams, so it is closed at once.
- *   <li>A writer's <em>inbox is full</em> after 1,000 revocations, which slow each write down. Its
- *       <em>log is closed</em> if other nodes took it for dead. In these two cases it moves to
- *       {@link #former}, completes its operations in flight, ends its log, and is forgotten.
+ * <li>It has not reached Cassandra for a day, and may have missed revocations. It is dropped at once.
+ * <li>Its inbox has had 1,000 revocations, whose tombstones slow down each write.
+ * <li>Other nodes took it for dead, and closed its writer log.
  * </ul>
  *
- * <p>To <em>end</em> a writer, {@link FailedWriteAdoption} completes its log, seals it, and adopts
- * its streams in doubt. To <em>close</em> a writer only stops its retries. The last writer ends
- * with the journal's actor ({@link #stop}) or, earlier, in the {@link StoreShutdown}. Thread-safe.
+ * <p>In the last two cases it moves to {@link #former}, finishes its operations in flight, and is then ended: {@link FailedWriteAdoption} completes its log, and resolves its writes of unknown outcome. {@link Writer#close}, by contrast, only stops its retries. The last writer ends with the journal's actor ({@link #stop}) or, earlier, in the {@link StoreShutdown}.
  *
- * <p>The new writer claims each stream when it is next used. The stream's actor notices nothing if
- * the stream is unchanged, with no write in doubt. Otherwise the request fails, and the actor
- * recovers. This also happens if the writer was replaced twice since the stream's last use.
+ * <p>The new writer takes each stream over when it is next used. The stream's actor notices nothing if the stream is unchanged and has no write of unknown outcome. Otherwise, or if the writer was replaced twice since the stream's last use, the request fails and the actor recovers.
  */
 public final class CurrentWriter {
   private static final Logger LOG = LoggerFactory.getLogger(CurrentWriter.class);
@@ -43,7 +38,9 @@ public final class CurrentWriter {
     int inFlight;
     boolean replaced;
 
-    /** Whether ending the writer has failed, and no other node will sweep for it. */
+    /**
+     * Whether ending the writer has failed, and no other node will clean up after it.
+     */
     boolean mustEndAgain;
 
     TrackedWriter(Writer<EventRow> writer) {
@@ -79,7 +76,9 @@ public final class CurrentWriter {
     this.unregisterFromShutdown = shutdown.addLogEnd(this::end);
   }
 
-  /** Starts a change by the current writer. The shutdown of the actor system waits for its end. */
+  /**
+   * Like {@link #use}, for an operation that writes. A shutdown of the actor system waits for it.
+   */
   public <T> CompletionStage<T> change(Function<Writer<EventRow>, CompletionStage<T>> change) {
     return shutdown.admit(() -> use(change));
   }
@@ -144,9 +143,7 @@ public final class CurrentWriter {
   }
 
   /**
-   * Forgets a writer, even if its end has failed: its heartbeat stops, and other nodes then sweep
-   * its streams. But if they have closed its log already, that sweep is over, so the end is
-   * retried.
+   * Forgets a writer, even if ending it has failed: its heartbeat stops, and other nodes then scan for its unlogged batches. But if they have already closed its log, that scan is over, so this node must retry.
    */
   private synchronized void forget(TrackedWriter used, @Nullable Throwable failure) {
     used.mustEndAgain = failure != null && used.writer.isLogClosed();
@@ -171,7 +168,9 @@ public final class CurrentWriter {
     return all;
   }
 
-  /** Call it every few seconds, for the writers' heartbeats and the adoption of failed writes. */
+  /**
+   * Call it every few seconds. It sends heartbeats, and resolves writes of unknown outcome.
+   */
   public CompletionStage<Void> maintain() {
     retryFailedEnds();
     return use(

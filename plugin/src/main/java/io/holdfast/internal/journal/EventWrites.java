@@ -16,7 +16,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Writes events, and measures and logs how that ends. Thread-safe. */
+/**
+ * The common entry point for writing events, for both the event store and persistent actors. It hands the write to the node's current writer, keeps persistent actors out of the event store's streams, records metrics, and logs writes whose outcome is unknown. Thread-safe.
+ */
 public final class EventWrites {
   public record EventRange(String persistenceId, long first, long last) {}
 
@@ -37,9 +39,7 @@ public final class EventWrites {
   }
 
   /**
-   * Writes the batches of a plan, which completes when the events are serialized. The write has its
-   * place in the stream's order from this call on, so a later recovery of the actor waits for it. A
-   * shutdown of the actor system waits, too.
+   * Writes the batches of a plan, whose future completes when the events are serialized. The write is queued for its stream at once, so a later recovery of the actor waits for it. A shutdown of the actor system waits, too.
    */
   public CompletionStage<WritePlan> write(EventRange range, CompletableFuture<WritePlan> plan) {
     Stopwatch stopwatch = Stopwatch.start(measurements, TimedOperation.WRITE);
@@ -57,7 +57,9 @@ public final class EventWrites {
         .whenComplete((written, failure) -> measureAndLog(range, stopwatch, written, failure));
   }
 
-  /** Checks the writes of persistent actors. A stream's actor checks its appends itself. */
+  /**
+   * Rejects a persistent actor's write to an event store stream. Stream actors check the reverse.
+   */
   private CompletionStage<Void> checkAuthor(String id, RecoveredStream stream, WritePlan plan) {
     if (plan.isOfEventStore()) {
       return CompletableFuture.completedFuture(null);

@@ -13,10 +13,9 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 
 /**
- * Requests that an actor can send to the journal {@code holdfast.journal}, in addition to Pekko's
- * journal protocol. The actor must belong to the same actor system, because the messages are not
- * serializable. Requests and writes of one stream are executed in the order in which they are sent.
- * Each request is answered once, with an {@link OwnerAnswer}.
+ * The messages that a stream's actor sends to the journal {@code holdfast.journal}. They extend Pekko's journal protocol with what the event store needs: recovery without replay, checks of the ownership, and transactions. A node owns a stream if it is the only one that may write to it.
+ *
+ * <p>The actor must belong to the journal's actor system, because the messages are not serializable. Requests and writes of one stream are executed in the order in which they are sent. Each request is answered once, with an {@link OwnerAnswer}.
  */
 public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
   String persistenceId();
@@ -38,13 +37,14 @@ public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
   }
 
   /**
-   * Asks for the stream's present state. The answer is {@link OwnerAnswer.Seen} if that needs no
-   * ownership; otherwise this works like {@link Recover}.
+   * Asks for the stream's current state without taking ownership. The answer is {@link OwnerAnswer.Seen}. If the state cannot be determined that way, this works like {@link Recover}.
    */
   record Look(String persistenceId, long correlation, PreviewListener preview, ActorRef replyTo)
       implements OwnerRequest {}
 
-  /** Gets the {@link io.holdfast.internal.fence.Preview} of a {@link Look}, on any thread. */
+  /**
+   * Gets the probable result of a {@link ReadState} early, and its confirmation, on any thread.
+   */
   interface PreviewListener {
     void show(OwnerAnswer.State probable);
 
@@ -87,17 +87,11 @@ public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
   }
 
   /**
-   * Makes the stream take part in a transaction: an append to several streams, all or none. Later
-   * requests of the stream wait until the transaction is decided. The answer is {@link
-   * OwnerAnswer.Appended} after a commit. After an abort, the request has failed and nothing is
-   * stored; a stream without events to append gets the same answer after both.
-   *
+   * Makes the stream a participant of a two-phase commit. Later requests of the stream wait until the transaction is decided. After a commit, the answer is {@link OwnerAnswer.Appended}. After an abort, the request fails and nothing is stored. A participant without events gets {@link OwnerAnswer.Confirmed} in both cases.
    * @param highestSequenceNr the stream's highest sequence number
-   * @param events none if the transaction only depends on that number
-   * @param transaction a random id; a stream takes part in a transaction once at most
-   * @param prepared is called when the transaction may be committed as far as this stream is
-   *     concerned, on any thread. The stage must end: it tells whether the transaction is
-   *     committed. If it fails, the journal aborts the transaction unless it is decided
+   * @param events empty if the transaction only depends on that number
+   * @param transaction a random id; a stream participates in a transaction at most once
+   * @param prepared is called, on any thread, when this stream is ready to commit. Its stage must complete, and tells whether the transaction is committed. If it fails, the journal aborts the transaction unless that is already decided
    */
   record TakePart(
       String persistenceId,

@@ -25,8 +25,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 
 /**
- * Executes, for the journal, the {@link OwnerRequest}s of the event store's actors. Thread-safe.
- * {@link CurrentWriter} runs each on the node's writer. A shutdown waits for its {@code change}.
+ * Executes the requests that the event store's stream actors send to the journal: recover, read the state, confirm the ownership, append, change, and participate in a transaction. It translates each {@link OwnerRequest} to a call of the node's {@link Writer}, and the result to an {@link OwnerAnswer}. Thread-safe.
+ *
+ * <p>Requests that write go through {@link CurrentWriter#change}, so that a shutdown waits for them.
  */
 public final class OwnerRequests {
   private final CassandraStorage storage;
@@ -70,7 +71,7 @@ public final class OwnerRequests {
     String persistenceId = request.persistenceId();
     if (request instanceof OwnerRequest.Append append) {
       return append(append);
-    } else if (request instanceof OwnerRequest.TakePart part) { // An old schema version forbids it.
+    } else if (request instanceof OwnerRequest.TakePart part) { // Fails on an old schema version.
       return storage.allowTransactions().thenCompose(allowed -> takePart(part));
     } else if (request instanceof OwnerRequest.Confirm) { // Fails if the stream was taken over.
       return current
@@ -123,7 +124,9 @@ public final class OwnerRequests {
         now.sizes());
   }
 
-  /** Only persistent actors keep deleted events for the feed. So a change removes any such rows. */
+  /**
+   * Applies a change, which also removes deleted events that a persistent actor kept for the feed.
+   */
   private static CompletionStage<RecoveredStream> apply(
       OwnerRequest.Change change, Writer<EventRow> owner) {
     return owner.change(
@@ -165,13 +168,12 @@ public final class OwnerRequests {
   }
 
   /**
-   * Runs a stream's part of a transaction. It bypasses the circuit breaker, because it waits for
-   * other streams, whose failures say nothing about Cassandra.
+   * Runs the stream's side of a transaction. It bypasses the circuit breaker, because it waits for other streams, whose failures say nothing about Cassandra.
    */
   private CompletionStage<OwnerAnswer> takePart(OwnerRequest.TakePart part) {
     UUID transaction = part.transaction();
     String id = part.persistenceId();
-    // Called when the part is prepared. It tells the actor so, and gets the decision from it.
+    // Called once the stream is prepared. It tells the actor, which returns the decision.
     Supplier<CompletionStage<Decision>> awaitDecision =
         () -> part.prepared().get().thenApply(commit -> commit ? Decision.COMMIT : Decision.ABORT);
     if (part.events().isEmpty()) { // The stream only keeps its version until the decision.
@@ -186,7 +188,7 @@ public final class OwnerRequests {
     Batch<EventRow> batch = plan.batches().get(0).asPartOf(transaction);
     return current
         .change(writer -> writer.prepare(batch, awaitDecision))
-        .thenRun(() -> storage.signalWrite(id)) // Wakes readers, which find the part only now.
+        .thenRun(() -> storage.signalWrite(id)) // Wakes readers: the events are visible only now.
         .thenApply(committed -> answerOf(part, plan));
   }
 }

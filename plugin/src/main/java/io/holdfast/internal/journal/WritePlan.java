@@ -29,13 +29,9 @@ import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The plan for one request of a persistent actor, or one append of the event store. It puts the
- * atomic writes into as few batches as the limits allow, and says for each write whether it is
- * rejected. A write is never split between two batches.
+ * Turns one write request, of a persistent actor or of the event store, into batches for storage. It puts the request's atomic writes into as few batches as the size limits allow, and records for each write whether it is rejected. A write is never split between two batches.
  *
- * <p>Rejected events are replaced with empty rows (<em>fillers</em>) before the actor gets its
- * answer. Suppose that event 7 is rejected, and the actor saves a snapshot at 7. Without a filler,
- * a later event could get the number 7, and the snapshot would hide it.
+ * <p>Rejected events of an actor are replaced with empty rows, <em>fillers</em>, before the actor gets its answer. Suppose that event 7 is rejected, and the actor saves a snapshot at 7. Without a filler, a later event could get the number 7, and the snapshot would hide it.
  */
 public final class WritePlan {
   private static final int ROW_OVERHEAD = 128;
@@ -70,7 +66,9 @@ public final class WritePlan {
     return new WritePlan(settings, Collections.nCopies(writes.size(), failing(reason)), writes);
   }
 
-  /** The same writes, all rejected. It has no fillers, because the stream is not the actor's. */
+  /**
+   * The same writes, all rejected because the id belongs to the event store. No fillers are written.
+   */
   WritePlan refused(Exception reason) {
     return new WritePlan(
         settings, Collections.nCopies(rejections.size(), failing(reason)), List.of());
@@ -173,7 +171,9 @@ public final class WritePlan {
         : new SerializationException("an event could not be serialized: " + cause, cause);
   }
 
-  /** Measures a write, in the table and in the writer log. Throws if it exceeds a limit alone. */
+  /**
+   * Adds a write to a batch. Throws if it alone exceeds a size limit of the table or the writer log.
+   */
   private void checkAndAdd(List<EventRow> rows) {
     EventRow first = rows.get(0);
     PersistenceIds.check(first.persistenceId());

@@ -24,14 +24,14 @@ import org.apache.pekko.pattern.CircuitBreakerOpenException;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
- * The write requests in progress and their answers, behind a circuit breaker.
+ * Runs the journal's writes behind a circuit breaker, times them out, and sends their replies to the persistent actors. Thread-safe.
  *
- * <p>Pekko's own {@code AsyncWriteJournal} sends each answer through the journal's dispatcher and
- * sets a timer for each write. Here the thread that completes a write sends its answer, and a
- * regular check finds writes that take too long. Thread-safe.
+ * <p>It replaces the handling in Pekko's {@code AsyncWriteJournal}, which sends each reply through the journal's dispatcher and sets a timer for each write. Here the thread that completes a write sends its reply, and a periodic check finds writes that take too long.
  */
 public final class WriteRequests {
-  /** Actors share these locks by their hashes, and may wait for each other briefly. */
+  /**
+   * The number of lock stripes. Actors with the same stripe may wait for each other briefly.
+   */
   private static final int ANSWER_LOCKS = 256;
 
   /** A request without an answer yet. */
@@ -65,8 +65,8 @@ public final class WriteRequests {
    */
   public void execute(
       WriteRequest request, Supplier<CompletionStage<List<Optional<Exception>>>> write) {
-    // An actor may send its next request after the first message of this answer. The other messages
-    // of this answer must arrive before the next answer.
+    // A reply consists of several messages, and the actor may send its next request after the
+    // first. The lock keeps the messages of two replies from interleaving.
     Object answerLock = answerLocks[Math.floorMod(request.actor().hashCode(), ANSWER_LOCKS)];
     guarded(write)
         .whenComplete(

@@ -17,14 +17,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Collects one page of a stream for {@link StreamReader}, within the node's memory budget for
- * reads. The sizes of events are unknown beforehand, so the reservation, {@code room}, grows with
- * the result. If it cannot grow, the read does not wait with its events in memory. With 1 MB
- * collected, it drops them, waits for about 4 MB, and begins again.
+ * Collects the events for one page of a read's result, within the node's memory budget for reads. Their sizes are unknown in advance, so the memory reservation grows with the result.
  *
- * @param open opens the rows at their beginning
+ * <p>If it cannot grow, the read must not wait while it holds memory, because reads could then deadlock. It drops what it has, waits for a larger reservation, and starts over. With 1 MB collected, it waits for about 4 MB.
+ * @param open opens a cursor at the first row
  * @param builders makes an empty result
- * @param fullBytes about the most that the result holds
+ * @param fullBytes the approximate memory of a full result
  * @param executor decodes the rows
  */
 record CollectedRead(

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 
-/** Collects events of a range until a page is full. */
+/**
+ * Builds one page of a read's result. It collects events in the order of reading until the limit of events or bytes is reached, and notes the version at which the next page starts. The first event is always accepted, whatever its size, so that a reader always makes progress. Not thread-safe.
+ */
 public final class PageBuilder {
   private final Range range;
   private final int limit;
@@ -31,7 +33,9 @@ public final class PageBuilder {
     this.sizeOf = sizeOf;
   }
 
-  /** Returns whether the page has room for more. */
+  /**
+   * Adds the event if it fits. Returns whether the page can take more.
+   */
   public boolean add(VersionedEvent event) {
     long size = sizeOf.applyAsLong(event.event().data());
     if (!events.isEmpty() && bytes + size > maxBytes) {
@@ -55,8 +59,7 @@ public final class PageBuilder {
   }
 
   /**
-   * The page without events that were deleted during the read, of which some may be missing.
-   *
+   * The page, without the events that were deleted during the read.
    * @param goneTo events up to here are deleted; 0 for none
    */
   Page build(long goneTo) {

@@ -18,11 +18,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts rows to events. An event store and persistent actors share the tables, and a reader
- * usually takes only the rows of one of them.
- *
- * @param actors deserializes actors' rows; if {@code null}, the reader takes an event store's rows
- * @param takesAll whether it takes both, those of actors as {@link ActorBytes}
+ * Converts rows of the table {@code events} to events for one kind of reader. The event store and persistent actors share that table but serialize differently, so a reader usually accepts only the rows of one of them.
+ * @param actors deserializes the rows of persistent actors; if {@code null}, the reader accepts the event store's rows
+ * @param takesAll whether it accepts both, with actors' events as raw {@link ActorBytes}
  */
 record RowEvents(@Nullable Actors actors, boolean takesAll) {
   RowEvents(@Nullable Actors actors) {
@@ -47,7 +45,9 @@ record RowEvents(@Nullable Actors actors, boolean takesAll) {
     return takesAll || (row.content() instanceof StreamEvent ? actors == null : actors != null);
   }
 
-  /** Says who has written the rows that the reader does not take, and how to read them. */
+  /**
+   * For error messages: who wrote the rows that this reader does not accept, and how to read them.
+   */
   String others() {
     return actors == null
         ? "written by a persistent actor of its own, not by an event store; read such events with ActorEvents.of(system), and give streams other ids than persistent actors"

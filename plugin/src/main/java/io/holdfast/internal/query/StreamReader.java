@@ -50,11 +50,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the events of event store streams, or else those of persistent actors, page by page, from
- * any node and without any load on the stream's actor. It also reads their feed. Thread-safe.
+ * Reads stored events directly from Cassandra: ranges of one stream, page by page, and the feed of all streams. It works on any node, and puts no load on the stream's actor. An instance reads either the event store's events or those of persistent actors. Thread-safe.
  *
- * <p>It delivers only settled events. A caller must end its {@link Range} at an acknowledged
- * version. For reads without one, {@link SettledEvents} or the {@link Feed} finds the end.
+ * <p>It must deliver only <em>settled</em> events, which can no longer vanish in a takeover of their stream. So a caller must end its {@link Range} at an acknowledged version. For reads without one, {@link SettledEvents} or the {@link Feed} finds a safe end.
  */
 public final class StreamReader implements StoredStreams {
   /**
@@ -109,7 +107,9 @@ public final class StreamReader implements StoredStreams {
     }
   }
 
-  /** The {@code payloads} are what Pekko makes of a persistent actor's event; otherwise null. */
+  /**
+   * An event with its version. Only a persistent actor's event has {@code payloads}, which Pekko deserializes asynchronously, and an {@code origin}.
+   */
   public record VersionedEvent(
       long version,
       RecordedEvent event,
@@ -125,10 +125,8 @@ public final class StreamReader implements StoredStreams {
 
   /**
    * Events from the beginning of a range.
-   *
-   * @param continueFrom the next {@code fromVersion} (when reading backwards, the next {@code
-   *     toVersion}); empty if the range has no more events
-   * @param goneTo events up to here were deleted during the read; 0 for none
+   * @param continueFrom the next {@code fromVersion} (when reading backwards, the next {@code toVersion}); empty if the range has no more events
+   * @param goneTo events up to this version were found deleted during the read; 0 for none
    */
   public record Page(List<VersionedEvent> events, OptionalLong continueFrom, long goneTo) {}
 
@@ -138,7 +136,9 @@ public final class StreamReader implements StoredStreams {
   /** An event of the feed, with the offset after it. */
   public record FeedItem(String streamId, VersionedEvent event, FeedOffset offset) {}
 
-  /** Fails reads that the end of the actor system would leave without an answer. */
+  /**
+   * Fails a read if the actor system terminates before it has completed.
+   */
   public interface End {
     <T> CompletableFuture<T> guard(CompletableFuture<T> read);
   }
@@ -149,16 +149,18 @@ public final class StreamReader implements StoredStreams {
   private final SubjectKeyStore subjectKeys;
   private final RowSearch search;
   private final SettledEvents settled;
-  private final RowEvents decoder; // Takes one kind of rows: an event store's, or actors'.
-  private final BlindSpots blindSpots; // Notices filters that match only the other kind of rows.
+  private final RowEvents decoder; // Accepts either the event store's rows or actors'.
+  private final BlindSpots blindSpots; // Notices filters that match only the other kind.
   private final int pageSize;
   private final Executor executor;
 
   public StreamReader(ClassicActorSystemProvider system, String store) {
-    this(system, store, /* end= */ CompletableFuture::toCompletableFuture); // guards nothing
+    this(system, store, /* end= */ CompletableFuture::toCompletableFuture); // no guard
   }
 
-  /** A reader for applications, whose pages and offsets must always complete. */
+  /**
+   * A reader whose reads complete even if the actor system terminates, as applications need.
+   */
   public StreamReader(ClassicActorSystemProvider system, String store, End end) {
     this(system, store, end, new RowEvents(/* actors= */ null));
   }
@@ -199,7 +201,9 @@ public final class StreamReader implements StoredStreams {
     return new StreamReader(system, store, end, RowEvents.ofActors(pekko, adapter));
   }
 
-  /** The versions of a stream that the feed has now. It asks no owner. */
+  /**
+   * The stream's range of settled versions, read from storage without asking its actor.
+   */
   public CompletionStage<Extent> extent(String streamId) {
     return end.guard(
         Stages.on(executor, settled.whole(streamId))
@@ -226,8 +230,7 @@ public final class StreamReader implements StoredStreams {
   }
 
   /**
-   * Like {@link #readPage}, but without an {@link End}, and counting compressed sizes.
-   *
+   * Like {@link #readPage}, but it counts compressed sizes, and has no {@link End} as a guard.
    * @param maxBytes the maximum size of the events, as {@link EventData#sizeInBytes} counts
    * @return completes on the actor system's dispatcher
    */
@@ -235,12 +238,16 @@ public final class StreamReader implements StoredStreams {
     return collect(streamId, range, limit, maxBytes, EventData::sizeInBytes);
   }
 
-  /** A version of the range, or the one after it. All before it are expired or deleted. */
+  /**
+   * The first version of the range that may be unexpired, or the version after the range.
+   */
   public CompletionStage<Long> afterExpired(String streamId, Range range) {
     return skipExpired(streamId, range).thenApply(Skipped::next);
   }
 
-  /** Passes quickly over the expired events with which a long range begins. */
+  /**
+   * Skips the events beyond {@code maxAge} at the start of a long range, without reading them all.
+   */
   private CompletionStage<Skipped> skipExpired(String streamId, Range range) {
     boolean isLong =
         range.toVersion() > pageSize && range.toVersion() - pageSize >= range.fromVersion();
@@ -262,7 +269,9 @@ public final class StreamReader implements StoredStreams {
                                 : page));
   }
 
-  /** Fills one page within the node's memory for reads. If that runs out, it begins again. */
+  /**
+   * Collects one page within the node's memory budget for reads.
+   */
   private CompletionStage<Page> fill(
       String streamId, Range range, int limit, long maxBytes, ToLongFunction<EventData> sizeOf) {
     long memoryOfFullPage = PageSize.held(/* rows= */ 1, Math.min(maxBytes, Integer.MAX_VALUE));
@@ -289,7 +298,9 @@ public final class StreamReader implements StoredStreams {
         .thenCompose(unvisitedTo -> visitWhole(streamId, fromVersion, unvisitedTo, visitor));
   }
 
-  /** Goes on where outlines were unusable, as in rows of earlier builds. Fails at a gap. */
+  /**
+   * Continues with whole rows where outlines are unavailable, as in old rows. Fails at a gap.
+   */
   private CompletionStage<Void> visitWhole(
       String streamId, long from, long to, EventOutlines.Visitor visitor) {
     if (to < from) { // A finished visit passes 0.
@@ -327,7 +338,9 @@ public final class StreamReader implements StoredStreams {
     return rows.stream().map(decoder::of).toList();
   }
 
-  /** Asks no stream owner, so events that are not settled are held back. */
+  /**
+   * Follows a stream without asking its actor. Events are held back until they are settled.
+   */
   @Override
   public Source<VersionedEvent, NotUsed> live(
       String streamId, Supplier<CompletionStage<Long>> fromVersion) {

@@ -30,47 +30,32 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writer's log. It has an entry for every batch, so every acknowledged batch is logged.
+ * Writes one writer's log: a gapless sequence of numbered rows, with an entry for each batch of events that the writer stores. The feed of all events is read from these logs, so a batch is acknowledged only after it is logged. The rows are in the table {@code commit_log}. Thread-safe.
  *
  * <p>Suppose the log's next position is 7:
- *
  * <ol>
- *   <li>The writer {@linkplain #issue issues} a batch, and stores the rows of its events.
- *   <li>{@link #append} puts its entry into row 7, with those of other waiting batches. Meanwhile
- *       the <em>fence read</em> checks that the writer still owns the stream.
- *   <li>The batch is acknowledged when that check has passed and rows 1–7 are stored. If either
- *       fails, its entry is <em>void</em>. Row 7 is <em>open</em> until all its batches are
- *       decided.
- *   <li>Row 8 publishes these outcomes. If no batch follows soon, it is an empty <em>marker</em>.
+ * <li>The writer calls {@link #issue} for a batch, and stores its events.
+ * <li>{@link #append} puts the batch's entry into row 7, together with those of other waiting batches. Meanwhile a <em>fence read</em> checks that the writer still owns the stream.
+ * <li>The batch is acknowledged when that check has passed and rows 1–7 are stored. If either fails, its entry is <em>void</em>, and readers skip it. Row 7 is <em>decided</em> when each of its batches has one of these two outcomes, and open until then.
+ * <li>Row 8 publishes the outcomes. If no batch follows soon, it is an empty row, a <em>marker</em>.
  * </ol>
  *
- * <p>Readers wait for step 4, so a row is sent only when all but a few of the rows before it are
- * decided. It may overtake a marker, and so leave a hole if the writer dies. A row that gets no
- * answer is sent again, unchanged, until it has one; meanwhile the batches that wait for it fail.
+ * <p>Readers wait for step 4, so only a few rows may be open at a time. A row may overtake a marker, and so leave a hole if the writer dies. For a single event, steps 1 and 2 {@linkplain #appendEarly run in parallel}.
  *
- * <p>A row is limited in its entries, in their bytes and in the rows that must be read before it.
- * These limits are far below those of Cassandra. If storage refuses a row nevertheless, and no
- * earlier attempt to send it can have taken effect, the batches of this row fail, and no others,
- * and an empty row takes its place.
+ * <p><b>Failures.</b> A row that gets no reply is resent unchanged until it gets one, and the batches that wait for it fail meanwhile. Rows are kept far below Cassandra's size limits. If storage refuses one anyway, and no attempt can have stored it, its batches fail and an empty row takes its place.
  *
- * <p>Each row says which earlier rows {@linkplain LogDeletion may be deleted}. They are those
- * before the first batch that is in flight. A batch that fails may be stored nevertheless, and then
- * stay the last one of its stream for any time. So it is recorded as unlogged before the rows say
- * that its place may be deleted.
+ * <p><b>Takeovers.</b> When this writer takes a stream over, its next row tells readers how far they must first read the previous owner's log. Batches that may be missing from that log are <em>adopted</em>: logged again here, in a row of their own.
  *
- * <p>An {@linkplain #appendEarly early entry} joins a row while its events are still in flight.
+ * <p><b>Retention.</b> Each row says which earlier rows {@linkplain LogDeletion may be deleted}: those before the first batch in flight. A failed batch may have been stored anyway, so it counts as in flight until it is recorded as unlogged.
  *
- * <p>When a row is decided, the {@linkplain BatchCopy copies} of its acknowledged batches are sent
- * together with the next row, and share its sync.
- *
- * <p>A claim leaves its results here. The next row, whichever stream it is for, says how far
- * readers must have come in other logs before they read on in this one. Batches that may be in no
- * log are adopted, in a row without entries. Thread-safe.
+ * <p><b>Copies.</b> Small batches are {@linkplain BatchCopy copied} for the feed's readers. The copies of a decided row are sent together with the next row, and share its disk sync.
  */
 public final class CommitLog {
   static final Duration MARKER_DELAY = Duration.ofMillis(10);
 
-  /** The default of the shortest wait before an early entry without its events becomes void. */
+  /**
+   * The default for {@code minVoidDelay}.
+   */
   public static final Duration MIN_VOID_DELAY = Duration.ofMillis(10);
 
   private static final Duration MAX_WRITE_TIME = Duration.ofMillis(100);
@@ -113,11 +98,15 @@ public final class CommitLog {
   /** The expected duration of a write: twice that of the last row, within limits. */
   private volatile Duration writeTime = MARKER_DELAY;
 
-  /** The position that the awaited marker would have; 0 if no marker is awaited. */
+  /**
+   * The position of the scheduled marker; 0 if none is scheduled.
+   */
   @GuardedBy("this")
   private long markerPosition;
 
-  /** Whether the writer has bid for a stream since the last row, so that a batch may follow. */
+  /**
+   * Whether the writer has begun to take a stream since the last row, so that a batch may follow.
+   */
   private volatile boolean expectsBatch;
 
   /** Set when the log accepts no more batches; completes when the accepted ones are logged. */
@@ -131,7 +120,7 @@ public final class CommitLog {
   @GuardedBy("this")
   private boolean abandoned;
 
-  private final Runnable send = this::sendNextRow; // One object, so equal deferrals run once.
+  private final Runnable send = this::sendNextRow; // One object, so that deferrals are deduplicated.
 
   /**
    * @param maxOpenRows the most rows that are in flight, or wait for the outcome of their batches,
@@ -163,19 +152,18 @@ public final class CommitLog {
     this.confirmation = confirmation;
   }
 
-  /** Issues a batch without events, or the write of a durable state. */
+  /**
+   * Like the other {@code issue}, for a batch without events or the write of a durable state.
+   */
   public <T> CompletionStage<T> issue(LogEntry batch, LongFunction<CompletionStage<T>> write) {
     return issue(batch, new LongSummaryStatistics(), write);
   }
 
   /**
-   * Issues a batch. Sending is deferred, so that its rows and an early entry leave together.
-   *
-   * @param eventMillis the recorded times of its events
-   * @param write stores the rows of the batch, which need this log position, and {@linkplain
-   *     #append logs} it
-   * @return the result of {@code write}. If it fails with effect {@code NONE}, the batch is not
-   *     part of its stream and never will be
+   * Starts the write of a batch, and tracks it until it ends. The requests that {@code write} makes are sent together when it returns.
+   * @param eventMillis the timestamps of the batch's events
+   * @param write gets the log's next position, stores the batch's rows with it, and {@linkplain #append logs} the batch
+   * @return the result of {@code write}. If it fails with effect {@code NONE}, the batch is not in its stream and never will be
    */
   public <T> CompletionStage<T> issue(
       LogEntry batch, LongSummaryStatistics eventMillis, LongFunction<CompletionStage<T>> write) {
@@ -232,13 +220,10 @@ public final class CommitLog {
   }
 
   /**
-   * Logs a batch beside the write of its events, so that both can share a sync. If this <em>early
-   * entry</em> becomes void before the events are stored, the batch is logged again after them.
-   *
+   * Logs a batch in parallel with the write of its events, so that both can share a disk sync. If the events are slow, this <em>early entry</em> is voided, and the batch is logged again after them.
    * @param stored completes when the events are stored
    * @param fence begins the fence read
-   * @return completes when the batch is acknowledged, and never before {@code stored}; fails like
-   *     {@code stored}, or with effect {@code UNKNOWN}
+   * @return completes when the batch is acknowledged, and never before {@code stored}; fails like {@code stored}, or with effect {@code UNKNOWN}
    */
   public CompletionStage<Void> appendEarly(
       LogEntry entry,
@@ -291,7 +276,9 @@ public final class CommitLog {
     return !batch.decided;
   }
 
-  /** Voids the early entries whose events are overdue, so that a slow stream holds up no other. */
+  /**
+   * Voids the early entries whose events are overdue, so that a slow stream blocks no others.
+   */
   private void voidOverdueEntries(OpenRow row) {
     synchronized (this) {
       List<Pending> overdue = row.awaitingRows();
@@ -304,9 +291,7 @@ public final class CommitLog {
   }
 
   /**
-   * Logs batches of one stream again. Completes when their row is stored, or all of their rows if
-   * they do not fit in one. The batches of a later row are logged only after those of the earlier
-   * rows, so that no reader gets them without the batches before them.
+   * Logs a previous owner's batches of one stream again, and completes when they are stored. If they need several rows, these are written one after the other, so that readers get the batches in order.
    */
   public CompletionStage<Void> adopt(List<StoredBatch> batches) {
     if (!enabled || batches.isEmpty()) {
@@ -319,8 +304,7 @@ public final class CommitLog {
   }
 
   /**
-   * Completes if no other node closes this log, so that readers will take all rows stored by now.
-   * An appended batch needs no such check: the closing node's sweep finds it in its stream.
+   * Checks that no other node has taken this writer for dead and begun to close its log. Readers will then get all rows stored so far. Ordinary batches need no such check, because the closing node finds them in their streams.
    */
   public CompletionStage<Void> confirm() {
     return enabled ? confirmation.get() : completedFuture(null);
@@ -397,8 +381,7 @@ public final class CommitLog {
   }
 
   /**
-   * A lone marker holds up no row, because it has no outcome that the row could publish. Such a log
-   * could also come from a limit of two open rows, so readers need no further rule.
+   * Whether another row may be sent. A single open marker does not count, because it has no outcome to wait for. Readers need no special rule for this: a limit of two open rows could produce the same log.
    */
   @GuardedBy("this")
   private boolean hasRoomForRow() {
@@ -523,7 +506,9 @@ public final class CommitLog {
     return registration.maintain().thenCompose(done -> issued.recordFailed());
   }
 
-  /** Whether this writer has been silent for so long that it can never log anything again. */
+  /**
+   * Whether this writer has sent no heartbeat for so long that it can never log anything again.
+   */
   public boolean isExpired() {
     return registration.isExpired();
   }
@@ -558,7 +543,9 @@ public final class CommitLog {
         .thenCompose(done -> registration.retire(nextPosition(), isClosed));
   }
 
-  /** The seal for this log; empty unless it has {@linkplain #end ended} with all rows stored. */
+  /**
+   * The record of a graceful shutdown; empty unless the log has ended with all rows stored.
+   */
   public synchronized Optional<Seal> seal(Set<Integer> doubts) {
     if (ending == null || !ending.isDone() || abandoned || isExpired()) {
       return Optional.empty();
@@ -687,7 +674,9 @@ public final class CommitLog {
     expectsBatch = true;
   }
 
-  /** Delays the marker for a coming batch, whose row publishes the outcomes and saves a sync. */
+  /**
+   * Delays the marker if a batch is coming: its row publishes the outcomes, and saves a disk sync.
+   */
   private CompletionStage<?> yieldToBatches() {
     // A batch in flight has had MARKER_DELAY already. An expected one still needs a whole write.
     Duration untilBatch = expectsBatch ? writeTime : writeTime.minus(MARKER_DELAY);
@@ -716,8 +705,7 @@ public final class CommitLog {
   }
 
   /**
-   * The search in the tests compares states by this string, so it has all that can make a
-   * difference later. The part after {@code #} matters only if rows are deleted.
+   * The model-checking tests compare states by this string, so it must include all relevant state. The text after {@code #} matters only if rows are deleted.
    */
   @Override
   public synchronized String toString() {

@@ -15,17 +15,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a {@link CommitLog} which of its rows must not be deleted yet. Thread-safe.
+ * Tracks the batches whose writes have started but have no known outcome, so that retention does not delete the writer log rows that they may need. Thread-safe.
  *
- * <p>A batch is <em>issued</em> with the log's next position, say 40. A later owner of its stream
- * searches for it from row 40 on, and takes it for logged if that row is deleted. So row 40 must
- * stay until the batch is acknowledged or certainly not stored. After a timeout neither is known,
- * and the row stays until {@link #recordFailed} has recorded the batch as unlogged.
+ * <p>Each batch stores the log's next position at its start, say 40. A later owner of the stream searches the log for the batch from row 40 on, and assumes that it was logged if that row has been deleted. So row 40 must stay until the batch is acknowledged or certainly not stored. After a timeout neither is known, and the row stays until {@link #recordFailed} has recorded the batch as unlogged.
  */
 final class IssuedBatches {
   private final WriterStorage storage;
 
-  /** For each log position, how many of these batches were issued there. */
+  /**
+   * The number of tracked batches for each log position.
+   */
   @GuardedBy("this")
   private final TreeMap<Long, Integer> positions = new TreeMap<>();
 
@@ -95,7 +94,9 @@ final class IssuedBatches {
     }
   }
 
-  /** The search in the tests compares states by this string. */
+  /**
+   * The model-checking tests compare states by this string.
+   */
   @Override
   public synchronized String toString() {
     return positions.toString() + failed + recording;

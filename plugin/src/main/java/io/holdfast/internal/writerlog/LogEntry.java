@@ -5,12 +5,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log's entry for one batch: the position of its rows, and the properties by which readers
- * select events. An entry can also stand for a {@linkplain #ofState write of a durable state}. It
- * has no events then.
- *
- * @param copy the place for the batch's {@linkplain BatchCopy copy}; {@code null} if it has none.
- *     The copy may not be there yet, or may be lost or removed
+ * The record of one batch of events in a writer log. It does not contain the events. It tells readers of the feed where to find them, and has their types and tags, so that readers can filter first. An entry can also stand for a {@linkplain #ofState write of a durable state}, which has no events.
+ * @param epoch the writer's period of ownership of the stream, in which it wrote the batch
+ * @param copy where a {@linkplain BatchCopy copy} of the batch is stored for faster reading; {@code null} if it has none. The copy may not be there yet, or may be lost or removed
  */
 public record LogEntry(
     String persistenceId,
@@ -56,7 +53,9 @@ public record LogEntry(
         persistenceId, revision, /* lastSequenceNr= */ 0, writeNumber, Set.of(), tags);
   }
 
-  /** Whether the entry may have been logged before its batch was stored: it has a single event. */
+  /**
+   * Whether the entry may have been stored before its event, as happens only with single events.
+   */
   public boolean mayBeEarly() {
     return firstSequenceNr == lastSequenceNr;
   }

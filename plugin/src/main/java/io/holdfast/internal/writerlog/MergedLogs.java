@@ -21,21 +21,22 @@ import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 
 /**
- * Merges the logs of all writers into one sequence. In it, each stream's batches are in order and
- * none is missing. An unacknowledged batch is in it only if a claim has kept it in its stream.
+ * Merges the logs of all writers into one sequence of rows, in which each stream's batches are in order and none is missing. It only buffers and orders rows; its caller reads them. Not thread-safe.
  *
- * <p>The rows of each log are taken in the order of their positions. A row must be <em>final</em>:
- * it has no entries, or a later row has said which are <em>void</em>, and so left out. It must also
- * wait for its dependencies. If B has taken a stream from A, B's row with {@code after = {A: 8}} is
- * taken only after A's row 7. If the last row of a log stays last, {@link #undecided} returns it,
- * so that it can be decided by other means. Of several rows that may be taken, the one that was
- * logged first by its writer's clock is taken. This affects order only, not correctness. Not
- * thread-safe.
+ * <p>The rows of each log are taken in the order of their positions, and each must meet two conditions:
+ * <ul>
+ * <li>It is final: it has no entries, or a later row has said which of them failed and are <em>void</em>. If no later row comes, {@link #undecided} returns the row, so that the caller can find the outcomes by other means.
+ * <li>Its dependencies are met. If B has taken a stream over from A, B's row with {@code after = {A: 8}} is taken only after A's row 7.
+ * </ul>
+ *
+ * <p>Among the rows that may be taken, the one with the earliest timestamp goes first. Clocks thus affect only the order between streams, not correctness. An unacknowledged batch is in the sequence only if a takeover has kept it in its stream.
  */
 public final class MergedLogs {
   /** A row that was taken, with the indexes of its void entries, and the position after it. */
   public record Taken(UUID writer, LogRow row, Set<Integer> voided, long next) {
-    /** Passes the valid entries, with their indexes. A row has own or adopted ones, never both. */
+    /**
+     * Visits the entries that are not void, with their indexes. They are either new or re-logged.
+     */
     public void forEach(ObjIntConsumer<LogEntry> action) {
       List<LogEntry> batches = row.entries().isEmpty() ? row.adopted() : row.entries();
       for (int i = 0; i < batches.size(); i++) {
@@ -56,8 +57,8 @@ public final class MergedLogs {
   /** The rows that were read of one log and not taken yet. */
   private static final class Log {
     long position; // of the next row to take
-    long skipped; // how many further rows the next one stands for
-    long decidedTo; // Rows below it are final. It follows the rows' settledTo.
+    long skipped; // how many further rows the next one replaces
+    long decidedTo; // Rows below it are final.
     final Deque<LogRow> rows = new ArrayDeque<>();
     final SortedMap<Long, Set<Integer>> voided = new TreeMap<>(); // entries' indexes, by row
 
@@ -138,8 +139,7 @@ public final class MergedLogs {
   }
 
   /**
-   * Adds one empty row with these dependencies in place of all rows before a position. None may be
-   * {@link #ahead}.
+   * Skips to a position, by adding one empty row with these dependencies in place of all rows before it. The log must have no buffered rows.
    */
   public void skip(UUID writer, long to, Map<UUID, Long> after) {
     Log log = log(writer);

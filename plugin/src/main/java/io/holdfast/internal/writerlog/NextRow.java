@@ -12,13 +12,11 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The facts that a log's next row publishes beside its batches. Not thread-safe.
+ * Builds the next row of a writer's log. Besides its own batches, each row publishes two things for the feed's readers, which this class collects between rows. Not thread-safe.
  *
- * <p><em>Outcomes:</em> the batches in rows below {@code decidedTo} are acknowledged, except the
- * {@code voided} ones. If the second batch of row 7 fails, row 8 voids {@code {7: [1]}}.
+ * <p><b>Outcomes of earlier rows.</b> A batch is logged before its outcome is known. The batches in rows below {@code decidedTo} are acknowledged, except those in {@code voided}. If the second batch of row 7 fails, row 8 has {@code voided = {7: [1]}}.
  *
- * <p><em>Dependencies:</em> {@code after} says how far readers must first have come in other logs.
- * After the takeover of a stream whose last batch is in row 40 of log B, it is {@code {B: 41}}.
+ * <p><b>Dependencies on other logs.</b> {@code after} says how far readers must first read other writers' logs, which keeps each stream in order. After taking over a stream whose last batch is in row 40 of log B, it is {@code {B: 41}}.
  */
 final class NextRow {
 
@@ -42,7 +40,9 @@ final class NextRow {
     return position;
   }
 
-  /** Returns a time that is not before any row so far, and not after any further one. */
+  /**
+   * Advances the log's time to {@code now}, unless the clock has gone back, and returns it.
+   */
   Instant advanceTime(Instant now) {
     loggedAt = now.isBefore(loggedAt) ? loggedAt : now;
     return loggedAt;
@@ -80,7 +80,9 @@ final class NextRow {
     return decidedTo > publishedTo;
   }
 
-  /** Makes the row, and moves on. It lets retention delete the rows below {@code deletableTo}. */
+  /**
+   * Builds the row and advances the position. Retention may delete rows below {@code deletableTo}.
+   */
   LogRow make(List<LogEntry> batches, boolean adopts, long deletableTo, Instant now) {
     assert batches.isEmpty() || namesAllDependencies()
         : WHOLE_FEED.violated("a row with batches names all logs that precede them", this);

@@ -11,17 +11,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log row whose outcome is not known yet. It is in flight, then {@code stored}, then it {@code
- * stands}. It is decided when each {@code waiting} batch is acknowledged or has failed. The next
- * row then publishes the indexes of the failed ones, {@code voided}, so that readers skip them. The
- * lock of its {@link CommitLog} guards it.
+ * Tracks a row of the writer log from when it is sent until each of its batches is acknowledged or has failed. The row is then called decided. The next row publishes the indexes of the failed batches, {@code voided}, so that readers of the feed skip them.
+ *
+ * <p>A batch can be acknowledged only once this row and all earlier ones are stored, because readers stop at a gap. The lock of the {@link CommitLog} guards this object.
  */
 final class OpenRow {
   LogRow row;
   final Moment made;
   final List<Pending> waiting;
   final Set<Integer> voided = new TreeSet<>();
-  List<BatchPointer> publishedVoids = List.of(); // entries of earlier rows
+  List<BatchPointer> publishedVoids = List.of(); // failed entries of earlier rows
   boolean stored;
 
   /** Whether this row and all earlier ones are stored, so that readers can reach it. */
@@ -42,12 +41,16 @@ final class OpenRow {
     this.undecided = waiting.size();
   }
 
-  /** The batches that were logged early, and whose rows in {@code events} are not stored yet. */
+  /**
+   * The batches that were logged in parallel with their events, which are not stored yet.
+   */
   List<Pending> awaitingRows() {
     return waiting.stream().filter(one -> one.awaitsRows && !one.decided).toList();
   }
 
-  /** The pointers that must be stored before this row. */
+  /**
+   * The records that let readers find this row's void and re-logged batches. They are stored first.
+   */
   List<BatchPointer> pointers(UUID log) {
     if (row.adopted().isEmpty()) {
       return publishedVoids;
@@ -64,9 +67,7 @@ final class OpenRow {
   }
 
   /**
-   * Records a failed attempt. If no attempt can take effect, as when the row is too large or
-   * replicas are lacking, empties the row and returns true. Its batches then fail. Their events are
-   * stored, and the next claim of their streams adopts them.
+   * Records a failed attempt to store the row. If no attempt can have taken effect, as when the row is too large or replicas are down, this empties the row and returns true. Its batches then fail. Their events are stored, and the next takeover of their streams logs them.
    */
   boolean replaceIfRefused(Throwable failure) {
     perhapsStored |= !StorageException.hasNoEffect(failure);
@@ -78,7 +79,9 @@ final class OpenRow {
     return true;
   }
 
-  /** The search in the tests compares states by this string. It omits {@code deletableTo}. */
+  /**
+   * The model-checking tests compare states by this string. It omits {@code deletableTo}.
+   */
   @Override
   public String toString() {
     StringBuilder state = new StringBuilder();

@@ -9,21 +9,23 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch on its way through the {@link CommitLog}, which guards it. It first waits for a log
- * {@code row}. It is acknowledged when that row and all earlier ones are stored, and its fence read
- * has found the stream still owned. If it fails first, its entry is <em>void</em>: readers skip it.
- * Either outcome makes it {@code decided}. Only an adoption, which logs a former owner's batches
- * again, has several entries.
+ * A batch of events that waits to be recorded in the writer log and acknowledged. The lock of the {@link CommitLog} guards it.
+ *
+ * <p>It first waits for a log {@code row}. It is acknowledged when that row and all earlier ones are stored, and a fence read has confirmed that the writer still owns the stream. If it fails first, its entry becomes void, so that readers skip it. Either outcome makes it {@code decided}.
+ *
+ * <p>It normally has one entry. It has several if it adopts a previous owner's batches, that is, logs them again after a takeover.
  */
 final class Pending {
   final List<LogEntry> entries;
   final int bytes;
   final CompletableFuture<Void> answer = new CompletableFuture<>();
-  @Nullable BatchCopy copy; // Its events, if they are also stored in the order of the log.
+  @Nullable BatchCopy copy; // A copy of its events for readers of the feed.
   @Nullable OpenRow row;
   List<StoredBatch> adopted = List.of(); // The batches of the entries, in an adoption.
 
-  /** Whether the entry was logged early, and its event's row is not stored yet. */
+  /**
+   * Whether it was logged in parallel with its event, which is not stored yet.
+   */
   boolean awaitsRows;
 
   boolean fencePassed;
@@ -34,7 +36,9 @@ final class Pending {
     this.bytes = entries.stream().mapToInt(LogEntry::sizeInBytes).sum();
   }
 
-  /** True, only once, when the fence is passed and the row "stands": none up to it is missing. */
+  /**
+   * Acknowledges the batch if all conditions are met. Returns true only the first time.
+   */
   boolean acknowledge() {
     if (decided || !fencePassed || row == null || !row.stands) {
       return false;

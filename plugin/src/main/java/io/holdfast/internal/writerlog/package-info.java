@@ -1,22 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The writer log: every writer records its batches in order, and the feed reads these records. The
- * guarantees for readers are in {@code docs/guide/feed.md}.
+ * The writer log: every writer records its batches in order, and the feed reads these records. The guarantees for readers are in {@code docs/guide/feed.md}.
  *
- * <p><em>Writing.</em> A writer has one {@link CommitLog}, in rows ({@link LogRow}) of entries
- * ({@link LogEntry}). Every batch is logged before it is acknowledged. The writer also has an entry
- * in the list of all writers ({@link WriterList}), where readers find its log. It keeps that entry
- * alive, and ends it together with the log ({@link WriterRegistration}).
+ * <p><b>Writing.</b> A writer has one {@link CommitLog}, in rows ({@link LogRow}) of entries ({@link LogEntry}). Every batch is logged before it is acknowledged. The writer also has an entry in the list of all writers ({@link WriterList}), where readers find its log. It keeps that entry alive, and ends it together with the log ({@link WriterRegistration}).
  *
- * <p><em>Taking a stream over.</em> The next owner of a stream finds out which of the stream's last
- * batches are in no log that readers will read ({@link LogProof}), and logs them again.
+ * <p><b>Taking a stream over.</b> The next owner of a stream finds out which of the stream's last batches are in no log that readers will read ({@link LogProof}), and logs them again.
  *
- * <p><em>Reading.</em> {@link MergedLogs} merges the logs of all writers into one sequence, in
- * which each stream's batches are in order.
+ * <p><b>Reading.</b> {@link MergedLogs} merges the logs of all writers into one sequence, in which each stream's batches are in order.
  *
- * <p>This package knows neither Pekko nor Cassandra, nor any other package except the shared
- * classes: storage is {@link LogStorage}, time is {@link io.holdfast.internal.async.Clocks}. The
- * search in the tests of {@code internal.fence} runs this code, too.
+ * <p>This package knows neither Pekko nor Cassandra, nor any other package except the shared classes: storage is {@link LogStorage}, time is {@link io.holdfast.internal.async.Clocks}.
  */
 @NullMarked
 package io.holdfast.internal.writerlog;

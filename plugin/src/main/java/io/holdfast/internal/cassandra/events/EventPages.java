@@ -27,14 +27,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range of one stream's rows, page by page, across its partitions. If a sequence number of the
- * range has no row and no deletion explains this, the read fails: nothing is skipped. Rows that
- * arrive and do not fit their page are dropped, and read again for the next one. Not thread-safe.
+ * Reads a range of one stream's rows from the table {@code events}, page by page and across partitions. It never skips an event: if a sequence number has no row and no deletion explains that, the read fails. Rows that arrive but exceed the page's reserved memory are dropped, and read again for the next page. Not thread-safe.
  *
- * <p>With a query, only <em>candidates</em> are read: rows that the {@link TagIndex} cannot rule
- * out. They are split into <em>parts</em>, each with its own cursor. Close candidates such as 7, 8,
- * 10 are a <em>run</em>, which is read as the range 7–10. Scattered ones such as 7, 900, 4000 are
- * <em>listed</em> after {@code IN}.
+ * <p>With a query for types or tags, it reads only the candidates that the {@link TagIndex} cannot rule out. These are read in segments, each with its own cursor. Dense candidates such as 7, 8, 10 are read as one run, the range 7–10. Sparse ones such as 7, 900, 4000 are listed in an {@code IN} clause.
  */
 public final class EventPages implements PageCursor<EventRow> {
   /**
@@ -74,7 +69,9 @@ public final class EventPages implements PageCursor<EventRow> {
     }
   }
 
-  /** Shorter ranges are read whole, and take no room in the index. */
+  /**
+   * Shorter ranges are read whole, and are not added to the index.
+   */
   private static final int MIN_INDEXED_ROWS = 100;
 
   private static final int MAX_LISTED_ROWS = 200;
@@ -119,7 +116,9 @@ public final class EventPages implements PageCursor<EventRow> {
     }
   }
 
-  /** The read of a stream, as the end of "the request to …". */
+  /**
+   * Describes the read of a stream in error messages, after "the request to".
+   */
   public static String operation(String persistenceId) {
     return "read events of stream '" + persistenceId + "'";
   }
@@ -173,14 +172,15 @@ public final class EventPages implements PageCursor<EventRow> {
   }
 
   /**
-   * Up to where the stream's events are deleted, if rows were missing; 0 if none was. Events up to
-   * there may have been delivered before they were deleted.
+   * The highest deleted sequence number, if the read has met missing rows; otherwise 0. Events up to it may have been delivered before they were deleted.
    */
   public long goneTo() {
     return goneTo;
   }
 
-  /** The rows of one answer that fit its room. Taking them moves the cursor. */
+  /**
+   * The rows of one response that fit into the reserved memory. Adding a row moves the cursor.
+   */
   private final class Taken {
     final long partitionNr = cursor.partitionNr();
     final List<EventRow> selected = new ArrayList<>();
@@ -192,7 +192,7 @@ public final class EventPages implements PageCursor<EventRow> {
     void add(Row row, long sequenceNr, int size) {
       cursor.pass(sequenceNr).ifPresent(gaps::add); // the numbers missing before this row
       lastSequenceNr = sequenceNr;
-      EventRow event = EventRows.read(persistenceId, row).orElse(null); // null for a filler
+      EventRow event = EventRows.read(persistenceId, row).orElse(null); // null for a placeholder row
       if (event != null && indexQuery != null) {
         toIndex.add(event);
       }
@@ -271,7 +271,9 @@ public final class EventPages implements PageCursor<EventRow> {
     return inSamePart != null ? inSamePart : openNextPart(gaps);
   }
 
-  /** Records the rows missing at the end of this part. Without a query, the range is one part. */
+  /**
+   * Records the rows missing at the end of this segment, and opens the next one, if any.
+   */
   private @Nullable BoundStatement openNextPart(List<Gap> gaps) {
     cursor.gapAtEnd().ifPresent(gaps::add);
     long start = range.reverse() ? cursor.range().from() - 1 : cursor.range().to() + 1;
@@ -280,8 +282,7 @@ public final class EventPages implements PageCursor<EventRow> {
   }
 
   /**
-   * Moves on to the next candidates; null if there are none. They are listed only if they are so
-   * far apart that a full list gets further than one page of a range would.
+   * The request for the next segment of candidates; null if there are none. Candidates are listed only if they are so sparse that a full list covers more than one page of a range would.
    */
   private @Nullable BoundStatement openPart(List<QueryItem> items, long start) {
     int maxListed = Math.min(MAX_LISTED_ROWS, table.requests().inLimits().rows());
@@ -295,9 +296,9 @@ public final class EventPages implements PageCursor<EventRow> {
       boolean isDenseWithNext =
           part.isEmpty() || Math.abs(next - part.get(0)) <= maxAverageDistance * part.size();
       if (!isDenseWithNext && part.size() >= maxListed) {
-        break; // With it, the part would be too sparse for a run, and too long for a list.
+        break; // With it, the segment would be too sparse for a run, and too long for a list.
       }
-      isRun = isDenseWithNext; // The density is an average, so it holds for the whole part.
+      isRun = isDenseWithNext; // The density is an average over the whole segment.
       part.add(next);
     }
     if (part.isEmpty()) {
@@ -313,7 +314,9 @@ public final class EventPages implements PageCursor<EventRow> {
     return cursor.nextPartition() ? bind(cursor.range().from(), cursor.range().to()) : null;
   }
 
-  /** Continues in the same partition, at the row where a page was cut. */
+  /**
+   * Continues in the same partition, at the first row that did not fit into the page.
+   */
   private BoundStatement reopenPartition() {
     return range.reverse()
         ? bind(cursor.range().from(), cursor.expected())

@@ -27,11 +27,11 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
- * The table {@code events}: its statements, writes and deletions, and the makers of its readers. A
- * row's write time is its owner's epoch, so a former owner's late row replaces nothing.
+ * The CQL for the table {@code events}, which has one row per event. This class writes and deletes rows, and creates the objects that read them.
  *
- * <p>A batch is in the partition of its first row. So a sequence number may be in either of two
- * {@link Partitions}: {@code highestOf} it, or the one before, {@code lowestOf}.
+ * <p>A row's write timestamp is its owner's epoch, a number that grows with each takeover of the stream. So a late write of a previous owner never replaces a newer event.
+ *
+ * <p>A stream is split into {@link Partitions} by sequence number. To be atomic, a batch goes entirely into the partition of its first row. So a sequence number may be in either of two partitions: {@code highestOf} it, or the one before, {@code lowestOf}.
  */
 public final class EventsTable {
   /**
@@ -243,7 +243,9 @@ public final class EventsTable {
         new EventRows(statements.get(INSERT_ACTOR_EVENT), statements.get(INSERT_STREAM_EVENT));
   }
 
-  /** Writes a batch. Each number from {@code batchFirst} on that has no event gets a filler. */
+  /**
+   * Writes a batch. Each number from {@code batchFirst} on without an event gets a placeholder row.
+   */
   public CompletionStage<Void> insert(
       Batch<EventRow> batch, long batchFirst, long epoch, UUID writer, long logPosition) {
     long last = batch.lastSequenceNr();
@@ -326,7 +328,9 @@ public final class EventsTable {
             });
   }
 
-  /** Clears the rows after a number that have this epoch or an older one, even if they are late. */
+  /**
+   * Deletes the rows after a number that have this epoch or an older one, even if they arrive later.
+   */
   public CompletionStage<Void> clearAfter(String persistenceId, long sequenceNr, long epoch) {
     long nextBatchPartition = partitions.after(sequenceNr);
     BoundStatement delete =

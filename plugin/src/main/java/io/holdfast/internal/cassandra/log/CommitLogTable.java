@@ -44,15 +44,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@code commit_log}: the writer logs, from which the feed is read. This is not
- * Cassandra's own commit log. It has each writer's {@link LogRow}s, in buckets of ten thousand.
- * Rows may arrive out of order, but all below a row's {@code settled_to} are stored. A log begins
- * at position 1. Lower positions hold facts about it, in the columns of an ordinary row; see {@link
- * CommitLogKeys}.
+ * The CQL for the table {@code commit_log}, which holds the writer logs from which the feed is read. It is unrelated to Cassandra's own commit log. Each writer's {@link LogRow}s are numbered from 1, in partitions (buckets) of ten thousand. Rows may arrive out of order, but all below a row's {@code settled_to} are stored. Positions below 1 hold metadata about the log, in the columns of an ordinary row; see {@link CommitLogKeys}.
  *
- * <p>A row that is stored <em>by lane</em> has only {@code lane_header} and {@code lane_entries},
- * with a cell for each lane. A read repair may leave a part of a row. A row is <em>complete</em> if
- * it lacks nothing of the selected lanes, and <em>whole</em> if that holds for all lanes.
+ * <p>A row has one of two layouts. The plain one has a column per field. The other groups the entries by <em>lane</em>, a share of the streams, so that a node can read only the lanes that it needs. It uses just {@code lane_header} and {@code lane_entries}, with a cell per lane.
+ *
+ * <p>A read repair may leave only some cells of a row on a replica. A row is called complete if it has all cells of the selected lanes, and whole if it has those of all lanes.
  */
 @SuppressWarnings("CheckReturnValue") // the driver's builders change in place
 public final class CommitLogTable {
@@ -121,7 +117,9 @@ public final class CommitLogTable {
   private static final long DELETION_WRITE_TIME = 2; // As in DELETE; it hides late rows, too.
   private static final long MAX_LIMIT_WRITE_TIME = 1_000_000_000_000_000L;
 
-  /** From this row of a bucket on, the next bucket may have rows. */
+  /**
+   * From this position within a bucket on, the next bucket may already have rows.
+   */
   private static final long ALMOST_FULL = 9_000;
 
   public static final int MAX_PAGE_ROWS = 100;
@@ -138,7 +136,9 @@ public final class CommitLogTable {
   private final Statements statements;
   private final LargestLately largestRow = new LargestLately();
 
-  /** The logs whose last rows that were read are stored by lane. This only chooses a query. */
+  /**
+   * The logs whose rows were last seen in the layout by lane. This only selects the cheaper query.
+   */
   private final Set<UUID> logsByLane =
       Collections.synchronizedSet(Collections.newSetFromMap(new RecentEntries<>(MAX_LOGS_BY_LANE)));
 
@@ -168,10 +168,7 @@ public final class CommitLogTable {
   }
 
   /**
-   * Replaces a row by one with more voided entries. If this is done twice, the row with more of
-   * them remains, since Cassandra prefers the longer map. The write time is that of a deletion, so
-   * that a deletion still hides the row. Only for a time in which no node runs: a reader may have
-   * taken these entries.
+   * Replaces a row by one with more voided entries, for a repair while no node runs. If this is done twice, the row with more of them remains, since Cassandra prefers the longer map. The write time is that of a deletion, so that a deletion still hides the row.
    */
   public CompletionStage<Void> replace(UUID writer, LogRow row) {
     // The row may be stored by lane, and some readers then see only its header.
@@ -220,8 +217,7 @@ public final class CommitLogTable {
   }
 
   /**
-   * The same with only the entries of some lanes. The read repairs only these lanes, so rely on a
-   * row only when it is final.
+   * The same with only the entries of some lanes. The read repairs only these lanes, so rely on a row only once a later row has published its outcomes.
    */
   public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
     int maxRows = pageRows();
@@ -303,7 +299,9 @@ public final class CommitLogTable {
             });
   }
 
-  /** Records that a part (0–99) of all streams was searched for a suspected writer's batches. */
+  /**
+   * Records that one share (0–99) of all streams was scanned for a dead writer's unlogged batches.
+   */
   public CompletionStage<Void> recordSwept(Suspicion suspicion, int part) {
     LogRow swept = fact(sweptPosition(suspicion, part), /* settledTo= */ 0, suspicion.heartbeat());
     return insert(suspicion.writer(), swept);
@@ -318,7 +316,9 @@ public final class CommitLogTable {
     return contains(suspicion.writer(), sweptPosition(suspicion, part));
   }
 
-  /** Stores the log's LIMIT. The write time falls as it rises, so that the lowest one remains. */
+  /**
+   * Stores where a closed log ends. The write time falls as the position rises, so the lowest wins.
+   */
   public CompletionStage<Void> limit(UUID writer, long position) {
     return insert(writer, fact(LIMIT, position, Instant.EPOCH), MAX_LIMIT_WRITE_TIME - position);
   }
@@ -336,7 +336,9 @@ public final class CommitLogTable {
         new LogRow(SEAL, List.of(), settledTo, voided, seal.after(), List.of(), 0, Instant.EPOCH));
   }
 
-  /** A row that lacks its set of doubts is no seal. */
+  /**
+   * The record of the writer's graceful shutdown. An incomplete row does not count.
+   */
   public CompletionStage<Optional<Seal>> readSeal(UUID writer) {
     return readOne(writer, SEAL).thenApply(found -> found.flatMap(CommitLogTable::sealIn));
   }

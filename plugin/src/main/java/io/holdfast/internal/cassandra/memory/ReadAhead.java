@@ -18,13 +18,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the pages of a cursor within the {@link ReadBudget}. A page waits for its memory
- * (<em>room</em>), is in flight, is in use, and is released when the caller asks for the next one.
- * One page is read ahead if the previous one was used quickly and half of the budget is free. So a
- * slow reader holds only one page.
+ * Reads the pages of a {@link PageCursor}, and reserves memory for each in the node's {@link ReadBudget}. A page waits for its reservation, is read, is used by the caller, and is released when the caller asks for the next one.
  *
- * <p>{@link #close} can be called at any time, and must always be called. Call the other methods
- * only while no stage of {@link #next} is incomplete.
+ * <p>One page is prefetched if the caller used the previous one quickly and half of the budget is free. So a fast reader need not wait for Cassandra, and a slow reader holds only one page.
+ *
+ * <p>{@link #close} can be called at any time, and must always be called. Do not call the other methods while a stage of {@link #next} is incomplete.
  */
 public final class ReadAhead<T> implements AutoCloseable {
   /** A reader that uses a page within this time is fast. */
@@ -39,7 +37,9 @@ public final class ReadAhead<T> implements AutoCloseable {
   private final PageCursor<T> cursor;
   private final LongSupplier nanoTime;
 
-  /** The reservations without a request in flight. The others stay until their answers arrive. */
+  /**
+   * The reservations that {@link #close} may free. One with a request in flight is freed later.
+   */
   private final Set<Reservation> closable = ConcurrentHashMap.newKeySet();
 
   private volatile boolean closed;
@@ -98,12 +98,14 @@ public final class ReadAhead<T> implements AutoCloseable {
     }
   }
 
-  /** Reads ahead if that is allowed. Callers need this only after their cursor has grown. */
+  /**
+   * Prefetches a page if that is allowed. Callers need this only after their cursor has grown.
+   */
   public void readAhead() {
     if (isFast && inUse != null && ahead == null && cursor.hasNext()) {
       Request<T> request = cursor.next(); // The cursor moves only when the request is sent.
       Reservation room = makeClosable(budget.open(use, request.operation()));
-      // With a least size of 0, the reservation takes only spare room, and never waits.
+      // With a minimum of 0, the reservation takes only spare memory, and never waits.
       if (room.resize(new Need(0, request.need().most()))
           && room.bytes() >= request.need().least()) {
         ahead = new Page<>(room, send(request, room));

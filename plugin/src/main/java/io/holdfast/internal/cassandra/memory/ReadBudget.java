@@ -26,29 +26,37 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the bytes that all reads of an actor system hold together. A read reserves room before it
- * sends its request, resizes it to what has arrived, and closes it after use. Reads wait in order,
- * and hold nothing meanwhile, so they cannot deadlock. Thread-safe; nothing blocks.
+ * Limits the memory that all reads of an actor system hold together, so that many or slow readers cannot exhaust the heap. It works like an asynchronous semaphore of bytes. A read reserves an estimate before it sends its request, resizes the reservation to what has arrived, and closes it after use. Reads wait in order and hold nothing meanwhile, so they cannot deadlock. Thread-safe; nothing blocks.
  *
- * <p>A quarter of the budget is closed to the consumers of sources, so actors recover however
- * slowly consumers take their events. A large read must not wait for ever, so it may exceed the
- * budget while its {@link Holder} has no other read: see {@link #mayBegin}.
+ * <p>Consumers of sources may use only three quarters of the budget, so actors can recover however slow those consumers are. A large read must not wait for ever, so it may exceed the budget while no other read of its {@link Holder} holds memory; see {@link #mayBegin}.
  */
 public final class ReadBudget {
-  /** The party that decides how long a page is held. Each has its own queue and share. */
+  /**
+   * Who decides how long a page is held. Each kind has its own queue and share of the budget.
+   */
   public enum Holder {
-    /** This node, for rows that a decision needs. These reads have an extra eighth of their own. */
+    /**
+     * Holdfast, for rows that it only checks. These reads have an extra eighth of the budget.
+     */
     CHECK,
-    /** This node, for a recovery or to collect a result. */
+    /**
+     * Holdfast, for an actor's recovery or to collect a result.
+     */
     NODE,
-    /** The consumer of a source. */
+    /**
+     * The application, as the consumer of a source.
+     */
     CONSUMER
   }
 
-  /** At most {@code maxWaiting} reads of a holder wait, by default each for {@code timeout}. */
+  /**
+   * The budget's size, how many reads may wait per {@link Holder}, and the default wait.
+   */
   public record Limits(long maxBytes, int maxWaiting, Duration timeout) {}
 
-  /** The holder of a read, and how long it waits for room; null for the {@link Limits#timeout}. */
+  /**
+   * Who holds a read's memory, and how long it may wait; null for {@link Limits#timeout}.
+   */
   public record Use(Holder holder, @Nullable Duration timeout) {
     public static Use byCheck() {
       return new Use(Holder.CHECK, null);
@@ -72,7 +80,9 @@ public final class ReadBudget {
     }
   }
 
-  /** The bytes without which a read cannot begin, and the most that it has a use for. */
+  /**
+   * The fewest bytes with which a read can begin, and the most that it can use.
+   */
   public record Need(long least, long most) {
     public Need {
       most = Math.max(least, most);
@@ -133,10 +143,8 @@ public final class ReadBudget {
   }
 
   /**
-   * Runs a read when there is room, which it holds until its stage is complete. For pages that are
-   * held longer, see {@link ReadAhead}.
-   *
-   * @param operation the read, as the end of "the request to …"
+   * Runs a read once its memory is reserved, and releases that when its stage completes. For pages that are held longer, see {@link ReadAhead}.
+   * @param operation describes the read in error messages, after "the request to"
    */
   public <T> CompletionStage<T> with(
       Use use, String operation, Need need, Function<Reservation, CompletionStage<T>> read) {
@@ -205,13 +213,15 @@ public final class ReadBudget {
     }
     Holder holder = next.reservation().holder;
     queue(holder).remove();
-    // Beyond its least size, a read gets at most half of the free room, to leave some for others.
+    // Above its minimum, a read gets at most half of the free memory, to leave some for others.
     long granted = Math.max(next.need().least(), Math.min(next.need().most(), free(holder) / 2));
     next.reservation().set(granted, /* awaitsAnswer= */ true);
     return next;
   }
 
-  /** The first read that has not given up. */
+  /**
+   * The first waiting read that has not timed out.
+   */
   @GuardedBy("this")
   private @Nullable Waiter first(Holder holder) {
     Queue<Waiter> queue = queue(holder);
@@ -221,7 +231,9 @@ public final class ReadBudget {
     return queue.peek();
   }
 
-  /** The earlier read, but a consumer that waits for other consumers lets the node's read pass. */
+  /**
+   * The earlier read. But a consumer that is blocked by other consumers lets the node's read pass.
+   */
   private @Nullable Waiter nextInTurn(@Nullable Waiter node, @Nullable Waiter consumer) {
     if (node == null || consumer == null) {
       return node == null ? consumer : node;
@@ -239,7 +251,9 @@ public final class ReadBudget {
     return least <= free(holder) || (held(holder) == 0 && mayExceedAlone);
   }
 
-  /** The bytes that one page holds. */
+  /**
+   * The memory that one read holds in the budget.
+   */
   public final class Reservation {
     private final Holder holder;
     private final Duration timeout;
@@ -270,9 +284,7 @@ public final class ReadBudget {
     }
 
     /**
-     * Gives up all bytes, and waits for room. Only one call at a time is allowed. Fails with a
-     * {@link StorageException} of effect {@code NONE}. Its cause is an {@link OverloadException} if
-     * there was no room.
+     * Releases all bytes, and then waits until the need can be met. Only one call at a time is allowed. Fails with a {@link StorageException} of effect {@code NONE}, whose cause is an {@link OverloadException} if the budget stayed full.
      */
     public CompletionStage<Void> reserve(Need need) {
       CompletableFuture<Void> admitted = new CompletableFuture<>();
@@ -333,7 +345,9 @@ public final class ReadBudget {
       return new StorageException(message, Effect.NONE, new OverloadException(message));
     }
 
-    /** Holds the size that has arrived. Returns false, and changes nothing, if there is no room. */
+    /**
+     * Resizes to the size that has arrived. Returns false, and changes nothing, if that does not fit.
+     */
     public boolean resize(long size) {
       return resize(Need.of(size), /* awaitsAnswer= */ false);
     }
@@ -359,7 +373,9 @@ public final class ReadBudget {
       return true;
     }
 
-    /** Gives up all bytes for ever, and ends the waiting. */
+    /**
+     * Releases all bytes for good, and cancels any wait.
+     */
     void close() {
       Waiter dequeued;
       synchronized (ReadBudget.this) {

@@ -18,13 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends writes of different streams in one request if their rows {@linkplain RequestGroups have the
- * same replicas}.
+ * Combines the writes of different streams into one unlogged batch if their rows {@linkplain RequestGroups have the same replicas}. This saves CPU time on both sides, because a request costs more than a row.
  *
- * <p>Each write is in one partition, and Cassandra applies it completely or not at all. But it may
- * apply only some writes of a request, so an uncertain answer leaves the outcome of each unknown.
- * If a request was refused before it was applied, each of its writes is sent again alone, so that
- * no write is refused because of another one. Thread-safe.
+ * <p>Each write is in one partition, and Cassandra applies it completely or not at all. But it may apply only some writes of a request, so an uncertain answer leaves the outcome of each unknown. If a request was refused before it was applied, each of its writes is sent again alone, so that no write is refused because of another one. Thread-safe.
  */
 public final class GroupedWrites {
   /** Cassandra counts this for each cell's timestamp, time to live and deletion time. */
@@ -37,7 +33,7 @@ public final class GroupedWrites {
   private final Requests requests;
   private final CassandraSettings settings;
   private final RequestGroups<Write> groups;
-  private final DiskPace pace; // keeps groups small on a slow disk: each write costs a sync
+  private final DiskPace pace; // sizes the groups if Cassandra syncs each write to disk
 
   public GroupedWrites(Requests requests, CassandraSettings settings) {
     this.pace = new DiskPace(requests::waitsForDisk, System.nanoTime());
@@ -52,8 +48,7 @@ public final class GroupedWrites {
 
   /**
    * Writes rows of one partition together.
-   *
-   * @param operation the write, as the end of "the request to …"
+   * @param operation describes the write in error messages, after "the request to"
    */
   public CompletionStage<Void> write(List<BoundStatement> rows, Supplier<String> operation) {
     Write write = new Write(rows, operation, new CompletableFuture<>());
@@ -93,7 +88,8 @@ public final class GroupedWrites {
         .whenComplete(
             (stored, failure) -> {
               onAnswer.accept(stored, failure);
-              // Finishes all writes now, and defers their next requests, so that they share these.
+              // The writes' follow-up requests are deferred until all are finished, so that they
+              // can be grouped, too.
               DeferredActions.runAfter(() -> writes.forEach(write -> finish(write, failure)));
             });
   }

@@ -48,10 +48,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from the table classes to the driver. Each method chooses the {@link RetryRule} for
- * {@link Attempts}: {@code REPEATABLE} retries, {@code DIVISIBLE} does so unless a read may be too
- * large, and {@code SINGLE} only after a refusal without effect. A final failure becomes a {@link
- * StorageException}, which says whether the statement may have taken effect.
+ * Sends the CQL statements of the table classes through the driver. It adds retries and paging, and translates each final failure to a {@link StorageException}, which says whether the statement may have taken effect.
+ *
+ * <p>Each method chooses a {@link RetryRule}, which {@link Attempts} carries out. {@code REPEATABLE} retries freely. {@code DIVISIBLE} does so unless a read may have failed for its size, so that the caller can ask for less. {@code SINGLE} retries only after a failure that certainly had no effect.
  */
 @SuppressWarnings("AnnotateFormatMethod") // the annotation would need a library only for itself
 public final class Requests {
@@ -75,7 +74,9 @@ public final class Requests {
   private final BiConsumer<Problem, String> problems;
   private final Runnable onQuorum;
 
-  /** For a session whose requests pass no gate, and whose hedges nobody counts. */
+  /**
+   * For a session without checks before its requests, and without metrics.
+   */
   public Requests(
       CqlSession session,
       CassandraSettings settings,
@@ -96,12 +97,12 @@ public final class Requests {
   }
 
   /**
-   * @param gate delays or refuses each attempt
+   * @param gate runs before each attempt, and may delay or refuse it
    * @param isShared whether the session is the application's. Holdfast then throttles its requests
    * @param isReadOnly whether to refuse all statements but prepared queries
-   * @param problems gets what failures tell about Cassandra
-   * @param onHedge is called for each further copy of a slow request
-   * @param onQuorum is called for each answer of a quorum
+   * @param problems gets the problems of Cassandra that failures reveal
+   * @param onHedge is called for each additional copy of a slow request
+   * @param onQuorum is called for each answer at quorum consistency
    */
   public Requests(
       CqlSession session,
@@ -183,11 +184,8 @@ public final class Requests {
   }
 
   /**
-   * Sends a statement. The answer to a query has no row only if there is none. But it may have
-   * fewer rows than the page size, although more follow: see {@link #readAll}.
-   *
-   * @param operation the purpose of the statement, as the end of "the request to …"; a format for
-   *     the arguments
+   * Sends a statement. A query's first page is empty only if the query has no rows, but it may be shorter than the page size although more follow; see {@link #readAll}.
+   * @param operation describes the statement in error messages, after "the request to"; a format string for the arguments
    */
   public CompletionStage<AsyncResultSet> send(
       Statement<?> statement, String operation, Object... arguments) {
@@ -202,8 +200,7 @@ public final class Requests {
   }
 
   /**
-   * Sends a conditional write, also again and to several coordinators. The caller must recognize
-   * the write's own effect in the answer, and a copy that arrives late must do no harm.
+   * Sends a conditional write with retries, possibly to several coordinators. The caller must recognize the effect of an earlier attempt in the answer, and a late attempt must do no harm.
    */
   public CompletionStage<Answer> sendUntilCertain(
       Statement<?> statement, Supplier<String> operation) {
@@ -250,9 +247,7 @@ public final class Requests {
   }
 
   /**
-   * Checks the answer to a conditional write. If the first node had too few replicas, the driver
-   * sends the write again, to another node. If the first attempt was agreed on nevertheless, the
-   * second attempt finds that its condition does not hold.
+   * Fails with an unknown outcome if a conditional write reports "not applied", but an earlier attempt of it may have been applied. This happens when the driver resends the write to another node, and the first attempt succeeds after all.
    */
   private static AsyncResultSet requireCertain(Answer answer, Supplier<String> operation) {
     if (answer.mayFollowOwnAttempt() && !answer.result().wasApplied()) {
@@ -264,7 +259,9 @@ public final class Requests {
     return answer.result();
   }
 
-  /** Sends, and translates a failure. A write is <em>spread</em> if it has several partitions. */
+  /**
+   * Sends a statement, and translates its failure. {@code isSpread}: it writes several partitions.
+   */
   private CompletionStage<Answer> sendBy(
       RetryRule rule, Statement<?> statement, boolean isSpread, Supplier<String> operation) {
     if (isReadOnly && isWrite(statement)) {
@@ -327,7 +324,9 @@ public final class Requests {
         statement.setQueryTimestamp(time), sent, cassandraSetsTime ? SINGLE : rule);
   }
 
-  /** Whether the statement is no prepared query. */
+  /**
+   * Whether the statement may write. Only prepared queries are known not to.
+   */
   public static boolean isWrite(Statement<?> statement) {
     return isConditional(statement) || !isQuery(statement);
   }

@@ -24,23 +24,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a request until it has an answer, so that one Cassandra node that is slow or fails costs no
- * call. It needs no setting of the session, so it also works on one of the application.
- *
+ * Retries and hedges requests to Cassandra, so that one slow or failing node fails no call. It needs no driver settings, so it also works on a session that the application supplies. Thread-safe.
  * <ul>
- *   <li>The driver chooses the first coordinator, unless nodes are <em>unresponsive</em> to probes,
- *       or the {@link RackPreference} has one.
- *   <li>After a failure, the {@link RetryRule} decides. A coordinator that the request has not used
- *       gets it at once, and any other after a backoff.
- *   <li>After half the hedge delay, an unanswered request starts a search for unresponsive nodes.
- *       After the delay, and again after twice the delay, a request that may be repeated is also
- *       sent to a node that answers (a <em>hedge</em>), within the {@link HedgeBudget}.
+ * <li>The driver chooses the first coordinator, unless some nodes are unresponsive to probes, or {@link RackPreference} picks one in the local rack.
+ * <li>After a failure, the {@link RetryRule} decides whether to retry. A retry on a new coordinator is immediate, and one on a used coordinator follows a backoff.
+ * <li>After half the hedge delay without a reply, the nodes are probed. After the whole delay, and again after twice the delay, a repeatable request is also sent to a responsive node. The {@link HedgeBudget} limits these <em>hedges</em>.
  * </ul>
  *
- * <p>The first success counts. A request fails only when no attempt is in flight, and its failure
- * is <em>clean</em> (proves that nothing was applied) only if that of each attempt was. If a write
- * times out on node A, and B refuses the retry, the caller gets the timeout: A may still apply the
- * write. Thread-safe.
+ * <p>The first success is the result. A request fails only when no attempt is in flight. A failure is called clean if it proves that nothing was applied, and a request's failure is clean only if those of all its attempts were. If a write times out on node A, and B refuses the retry, the caller gets the timeout, because A may still apply the write.
  */
 public final class Attempts {
   /**
@@ -150,7 +141,9 @@ public final class Attempts {
       return result;
     }
 
-    /** A request that is sent only once could not leave a local node that has just failed. */
+    /**
+     * Sends to a node in the local rack, if any. A request without retries is not pinned to one node.
+     */
     private boolean beginInLocalRack() {
       RackPreference rack = preference;
       if (rack == null || rule == RetryRule.SINGLE) {
@@ -221,7 +214,9 @@ public final class Attempts {
       return new Answer(answer, mayFollowOwnAttempt);
     }
 
-    /** Records a failure. Returns the retry or the end, which must run without the lock. */
+    /**
+     * Records a failure. Returns the action that retries or fails the request, to run without the lock.
+     */
     private synchronized Runnable afterFailure(@Nullable Node coordinator, Throwable error) {
       boolean isClean = Failures.isClean(error, sent);
       Throwable earlier = failureToReport == null ? error : failureToReport;
@@ -239,7 +234,9 @@ public final class Attempts {
       return openAttempts == 0 ? () -> result.completeExceptionally(reported) : () -> {};
     }
 
-    /** A node that was used before gets a backoff, and no retry if the result comes meanwhile. */
+    /**
+     * Retries at once on an unused node, or else after a backoff, unless the result comes first.
+     */
     private synchronized Runnable retryOn(Node chosen) {
       int uses = timesUsed(chosen);
       used.add(chosen);

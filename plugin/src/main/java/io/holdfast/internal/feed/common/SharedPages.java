@@ -23,10 +23,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages that the readers of an actor system are reading or have just read, so that one read
- * serves them all. A reader that begins after a deletion must not get the deleted content from an
- * earlier page. So a reader gets only pages whose read began after the reader did, and at most
- * {@link #MAX_AGE} ago. The total <em>weight</em> (size) of the pages is limited. Thread-safe.
+ * A short-lived cache of reads that are in flight or have just completed, so that the feed readers of an actor system can share them. Its total size, measured by a weigher, is limited. Thread-safe.
+ *
+ * <p>A reader that starts after a deletion must not get the deleted content from the cache. So a reader gets only pages whose read began after the reader did, and at most {@link #MAX_AGE} ago.
  */
 public final class SharedPages<K, V> {
   static final Duration MAX_AGE = Duration.ofSeconds(2);
@@ -80,7 +79,7 @@ public final class SharedPages<K, V> {
 
   /** Adds or replaces a page. {@code began} is a moment before its request is sent. */
   public synchronized Page<V> add(K key, Moment began, CompletionStage<V> content) {
-    // Readers go on only after the page is weighed, so they never find a dropped one again.
+    // Readers continue only after the page is weighed, so they never find an evicted one again.
     CompletableFuture<V> weighed = new CompletableFuture<>();
     Page<V> page = new Page<>(began, weighed);
     Page<V> replaced = pages.remove(key);
@@ -106,7 +105,9 @@ public final class SharedPages<K, V> {
         .content();
   }
 
-  /** Joins the reads of pages, and begins one read that must find a page for each other key. */
+  /**
+   * Joins the reads of cached pages, and begins one read for all other keys. That read must return a page for each of them.
+   */
   public Map<K, Page<V>> shareAll(
       Collection<K> keys, Moment since, Function<List<K>, CompletionStage<Map<K, V>>> read) {
     Map<K, Page<V>> found = new HashMap<>();

@@ -41,25 +41,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all writer logs for one reader of the feed, and emits the rows with batches that it wants.
- * Later stages fetch their events. A {@link Host} makes all calls: {@link CursorSource}, or a
- * simulation.
+ * The main loop of one feed reader. It reads the logs of all writers, merges their rows, and emits the rows that list batches matching the reader's filter. Later stages fetch the events. It knows neither Pekko nor Cassandra: a {@link Host}, which is {@link CursorSource} or a simulation, runs its steps one at a time.
  *
- * <p>The cursor is <em>starting</em> while it checks the reader's offset, then <em>open</em>, and
- * <em>stopped</em> after its range's end, a failure or a cancellation. While it is open, each
- * demand, answer or new row runs {@link #goOn}:
- *
+ * <p>The cursor first validates the reader's offset. Then each demand, response or new row runs {@link #advance}, until the range ends, a read fails or the reader cancels:
  * <ol>
- *   <li>Request the rows that the {@link LogMerge} lacks, through {@link RowReads}.
- *   <li>On demand, take rows in the merged order, filter them, and emit them as one list.
- *   <li>If rows are left but none can be taken, handle the cause. For example, row 7 of log A may
- *       wait for row 3 of log B, or for A's row 8, which says whether its batches were
- *       acknowledged. If A has died, {@link UndecidedRows} decides instead. {@link Stalls} reports
- *       long waits.
+ * <li>Request the rows that the {@link LogMerge} lacks, through {@link RowReads}.
+ * <li>If there is demand, take rows in the merged order, filter them, and emit them as one list.
+ * <li>If rows are left but none can be taken, handle the cause. For example, row 7 of log A may wait for row 3 of log B, or for A's row 8, which says whether its batches were acknowledged. If A has died, {@link UndecidedRows} finds that out instead. {@link Stalls} reports long waits.
  * </ol>
  */
 public final class LogCursor {
-  /** The parts that all readers of a node share. */
+  /**
+   * The objects that all readers of a node share.
+   */
   public record Node(
       LogCache logs,
       EntryVerdicts verdicts,
@@ -67,7 +61,9 @@ public final class LogCursor {
       Clocks clocks,
       Measurements measurements) {}
 
-  /** Runs the cursor's steps one at a time, never within the call, and takes its results. */
+  /**
+   * Runs the cursor's steps one at a time and asynchronously, and receives its output.
+   */
   public interface Host extends Executor {
     boolean hasDemand();
 
@@ -98,7 +94,9 @@ public final class LogCursor {
 
   private final Set<UUID> lookupsInFlight = new HashSet<>(); // writers that findInList looks for
 
-  /** Null until the beginning is checked. */
+  /**
+   * Null until the reader's offset is validated.
+   */
   private @Nullable LogMerge openedMerge;
 
   private @Nullable TakenRows openedRows;
@@ -136,7 +134,9 @@ public final class LogCursor {
     onAnswer(listed.thenCompose(done -> logs.check(range.begin())), this::readAwaitedAndOpen);
   }
 
-  /** An offset <em>awaits</em> the entries that it has passed while their events were missing. */
+  /**
+   * Loads the entries that the offset lists as passed while their events were still missing.
+   */
   private void readAwaitedAndOpen(KnownWriters known) {
     onAnswer(
         selection
@@ -150,7 +150,7 @@ public final class LogCursor {
   private void open(KnownWriters known, List<Awaited> awaited) {
     List<Awaited> wanted =
         awaited.stream().filter(one -> selection.filter().selects(one.entry())).toList();
-    selection.awaited().addAll(wanted, Verdict.IN_DOUBT); // Their verdicts must be read again.
+    selection.awaited().addAll(wanted, Verdict.IN_DOUBT); // Their outcomes must be read again.
     positions.decide(selection.decided().inOffset());
     openedMerge =
         new LogMerge(range.end().map(FeedSnapshot::writers).orElse(known), range, positions);
@@ -174,7 +174,9 @@ public final class LogCursor {
     host.execute(this::goOn);
   }
 
-  /** Has the host run {@code next} with the answer, and then {@link #goOn}. */
+  /**
+   * When the stage completes, runs {@code next} on the host, and then {@link #advance}.
+   */
   private <T> void onAnswer(CompletionStage<T> stage, Consumer<T> next) {
     stage.whenComplete(
         (result, failure) ->
@@ -228,9 +230,11 @@ public final class LogCursor {
     }
   }
 
-  /** No row can be taken now. Tells {@link Stalls} why, and sets a timer to look again. */
+  /**
+   * No row can be taken now. Tells {@link Stalls} why, and sets a timer to check again.
+   */
   private void handleBlockedRows(LogMerge merge) {
-    Optional<Duration> recheckDelay = undecidedRows.askForRows(merge); // Requests due verdicts.
+    Optional<Duration> recheckDelay = undecidedRows.askForRows(merge); // Resolves overdue rows.
     List<UUID> neededLogs = merge.lacking(); // Another log waits for their next row.
     neededLogs.stream()
         .filter(id -> !reads.inFlight().contains(id))
@@ -248,7 +252,7 @@ public final class LogCursor {
 
   /** Takes rows, and emits the wanted ones. Returns true if it took some, and none was wanted. */
   private boolean emitOrSkip(LogMerge merge, TakenRows rows, List<WantedRow> wanted) {
-    boolean hasMoved = undecidedRows.passDecided(merge, rows, wanted); // rows with verdicts
+    boolean hasMoved = undecidedRows.passDecided(merge, rows, wanted); // rows that were overdue
     if (hasMoved && !rows.holdsRow()) {
       readAll(merge);
     }

@@ -29,14 +29,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Gets the rows that one {@link LogCursor} lacks, from the node's cache if possible. Not
- * thread-safe.
+ * Fetches the rows of the writer logs that one feed reader needs next, from the node's cache if possible. At most one read per log is in flight. Not thread-safe.
  *
- * <p>Before a selective reader reads from storage, it asks the log's summaries. If it needs only
- * row 700 of rows 1–900, it skips to 700, reads that row and the one with its outcome, and skips to
- * 901. Any reader asks them when it meets a deleted row, and fails only if it may need that row.
- * Rows of adoptions are kept with the summaries, because a reader has often had their batches
- * already.
+ * <p>A reader with a narrow filter first consults the log's <em>summaries</em>, an index of which rows may match. If it needs only row 700 of rows 1–900, it skips to 700, reads that row and the next one, which has its outcome, and skips to 901.
+ *
+ * <p>Any reader consults the summaries when it meets a row that retention has deleted, and fails only if it may need that row. Rows that log another writer's batches again are kept with the summaries, because a reader has often had those batches already.
  */
 final class RowReads {
   /** A read of more rows takes a whole page, which other readers can share. */
@@ -45,8 +42,7 @@ final class RowReads {
   private static final int PAGE_ROWS = 100;
 
   /**
-   * The answer of a log's summaries. If it was sought for a {@code deleted} row, no unneeded row
-   * may be read.
+   * The rows of a log that the summaries call needed. If the plan was made because a row is {@code deleted}, no unneeded row may be read.
    */
   private record Plan(NeededRows needed, OptionalLong deleted) {}
 
@@ -119,7 +115,7 @@ final class RowReads {
     long next = merge.nextToRead(id);
     int rows = (int) (needed.endOfRead(next, Math.min(needed.end(), next + PAGE_ROWS)) - next);
     boolean isDense = rows > MAX_SHORT_READ;
-    // If the row with an outcome is deleted, UndecidedRows drains the log.
+    // If the row with an outcome is deleted, UndecidedRows resolves the buffered rows instead.
     boolean readsOutcome = !merge.areAllFinal(id) && plan.deleted().orElse(0) != next;
     if (needed.next(next) > next && !readsOutcome && (plan.deleted().isPresent() || !isDense)) {
       if (merge.isDrained(id)) {
@@ -128,7 +124,7 @@ final class RowReads {
       }
     } else if (isDense) {
       readPage(merge, id);
-    } else { // One more row has the outcome of the last.
+    } else { // One more row, for the outcome of the last.
       await(
           id, logs.storage().readLog(id, next, rows + 1), found -> addOrReadPage(merge, id, found));
     }
@@ -202,7 +198,9 @@ final class RowReads {
         });
   }
 
-  /** A restored log may end before its summaries do. No skip must lead beyond that end. */
+  /**
+   * Reads the summaries. After a restore they may reach beyond the log's end, and are then ignored.
+   */
   private CompletionStage<NeededRows> readSummaries(LogMerge merge, UUID id, SoughtKeys keys) {
     long next = merge.nextToRead(id);
     boolean stopsAtEnd = merge.storedTo(id) > 0;

@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the rows that a {@link LogCursor} takes to its selection, without their {@link Repeats}.
- * If finding these needs reads, the row is <em>held</em>, and the cursor must leave its merge
- * alone. Not thread-safe.
+ * Removes duplicates from the writer log rows that one feed reader takes, and then passes the rows to its {@link RowSelection}. A batch can be in two logs, because a stream's new owner logs it again if the old owner may have failed to. {@link Repeats} finds such batches.
+ *
+ * <p>That is usually immediate. If it needs reads, the row is held here, and the cursor must take no further rows until {@link #passHeld} succeeds. Not thread-safe.
  */
 final class TakenRows {
   private record Findings(Set<Integer> repeated, Runnable prune) {}
@@ -56,7 +56,8 @@ final class TakenRows {
   void pass(Taken taken, boolean isDecided, List<Awaited> missing, List<WantedRow> wanted) {
     UsedPart used = selection.positions().usedPart();
     if (used != null && taken.voided().contains(used.entry())) {
-      // The reader has begun this batch, so it is in its stream, whatever its writer says.
+      // The reader has already delivered events of this batch, so it is stored, even if its writer
+      // voided the entry.
       Set<Integer> others = new HashSet<>(taken.voided());
       others.remove(used.entry());
       pass(
@@ -77,7 +78,9 @@ final class TakenRows {
     }
   }
 
-  /** Passes the held row if its repeats are known. Returns whether it did. */
+  /**
+   * Passes the held row on if its duplicates are known by now. Returns whether it did.
+   */
   boolean passHeld(List<WantedRow> wanted) {
     Held row = held;
     if (row == null || !row.findings().isDone() || row.findings().isCompletedExceptionally()) {

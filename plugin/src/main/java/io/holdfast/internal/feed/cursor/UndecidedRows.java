@@ -31,19 +31,14 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets one {@link LogCursor} past <em>overdue</em> rows, which their writers have not settled in
- * time. Not thread-safe.
- *
+ * Keeps one feed reader from waiting for ever at the last row of a dead writer's log. A reader may deliver a row's batches only when their outcomes are known, and normally the next row publishes them. If that row is overdue, this class finds the outcomes from the streams. Not thread-safe.
  * <ol>
- *   <li>A writer stores row 7, and dies before row 8 can say which entries were acknowledged.
- *   <li>{@link #askForRows} waits for {@code settle-delay}, and reads each entry's {@link Verdict}
- *       from its stream. It leaves out unwanted entries, so their streams cannot hold the reader
- *       up.
- *   <li>{@link #passDecided} delivers the valid entries, and moves on behind row 7.
- *   <li>An <em>early</em> entry is logged before its event is stored. If the event is missing, and
- *       Cassandra refuses to revoke its epoch ({@code UNREVOKED}), it may still come. The reader
- *       moves on, and {@link #askForAwaited} keeps looking for these {@link AwaitedEntries}.
+ * <li>A writer stores row 7, and dies before row 8 can say which entries were acknowledged.
+ * <li>{@link #askForRows} waits for {@code settle-delay}, and then gets a {@link Verdict} for each entry from its stream. It ignores unwanted entries, so their streams cannot block the reader.
+ * <li>{@link #passDecided} delivers the valid entries, and advances past row 7.
  * </ol>
+ *
+ * <p>A single event may be logged before it is stored. If it is missing, the writer's ownership is revoked, so that it can never be acknowledged. If Cassandra refuses that write ({@code UNREVOKED}), the event may still arrive. The reader then moves on, and {@link #askForAwaited} keeps looking for these {@link AwaitedEntries}.
  */
 final class UndecidedRows {
   /** Runs {@code next} in turn with the cursor's other work. A failed answer fails the cursor. */
@@ -51,15 +46,19 @@ final class UndecidedRows {
     <T> void then(CompletionStage<T> answer, Consumer<T> next);
   }
 
-  /** The wait for the next row of a log. */
+  /**
+   * The state of one row that waits for its outcomes.
+   */
   private static final class Wait {
     final UUID writer;
     final LogRow row;
 
-    /** When the log last grew, or the row was last asked for. */
+    /**
+     * When the log last grew, or verdicts were last requested.
+     */
     Moment since;
 
-    long readTo; // How far the log was read at the last look, to notice that it grows.
+    long readTo; // How far the log had been read at the last check.
     boolean isInFlight;
 
     /** By index; null until the reader can pass the row with them. */
@@ -92,10 +91,7 @@ final class UndecidedRows {
   }
 
   /**
-   * Asks for verdicts on the overdue rows. That costs some nine requests for each entry, and an
-   * overloaded Cassandra makes the rows of all writers overdue. So of the rows that their writers
-   * may still decide, it asks about one at a time.
-   *
+   * Requests verdicts for the overdue rows. That costs about nine requests per entry, and an overloaded Cassandra makes the rows of all writers overdue. So for logs that may still grow, it asks about one row at a time.
    * @return when to call again; empty if no log waits at an undecided row
    */
   Optional<Duration> askForRows(LogMerge merge) {
@@ -174,9 +170,11 @@ final class UndecidedRows {
     wait.verdicts = verdicts;
   }
 
-  /** Tells why the reader waits. {@code MISSING} is no stall: a revocation is tried in seconds. */
+  /**
+   * Reports why the reader waits. {@code MISSING} is not reported: it resolves within seconds.
+   */
   private void reportStall(UUID writer, LogRow row, int index, Verdict verdict) {
-    if (verdict == Verdict.IN_DOUBT) { // Its stream is being claimed.
+    if (verdict == Verdict.IN_DOUBT) { // Its stream is being taken over.
       stalls.inDoubt(writer, row, index);
     } else if (verdict == Verdict.UNREVOKED) {
       stalls.unrevoked(writer, row, index);
@@ -205,13 +203,15 @@ final class UndecidedRows {
     for (Awaited one : asked) {
       Verdict verdict = requireNonNull(found.get(one.place()));
       awaited.update(one, verdict);
-      if (awaited.contains(one.place()) && delaysEnd(verdict)) { // Others hold no reader up.
+      if (awaited.contains(one.place()) && delaysEnd(verdict)) { // Others block no reader.
         reportStall(one.writer(), one.row(), one.place().index(), verdict);
       }
     }
   }
 
-  /** A reader with an end owes only acknowledged events, so it need not wait for missing ones. */
+  /**
+   * A finite read must deliver only acknowledged events, so it need not wait for missing ones.
+   */
   private static boolean delaysEnd(Verdict verdict) {
     return verdict == Verdict.VALID || verdict == Verdict.IN_DOUBT;
   }
@@ -222,8 +222,7 @@ final class UndecidedRows {
   }
 
   /**
-   * Moves on behind the awaited entries and the rows that are decided.
-   *
+   * Delivers the awaited events that have arrived, and passes the rows that have their verdicts.
    * @param wanted gets their events
    * @return whether it has passed a row
    */

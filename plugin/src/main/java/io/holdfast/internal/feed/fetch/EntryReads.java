@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads the events of batches from their streams. Readers that want the same ranges at the same
- * time share one read. This is usual while no reader is behind. Thread-safe.
+ * Fetches the events of the feed from the table {@code events}, for the batches that have no cached copy. Readers that want the same ranges at the same time share one read, which is common while they all keep up with the feed. Thread-safe.
  */
 public final class EntryReads {
   private final CassandraStorage storage;
@@ -38,7 +37,9 @@ public final class EntryReads {
             .need(storage.maxReadBytes());
   }
 
-  /** Reads up to {@code room} bytes, or joins a read since {@code readerBegan}, of any size. */
+  /**
+   * Reads up to {@code reserved} bytes, or joins an equal read that began after {@code readerBegan}.
+   */
   public CompletionStage<Found> read(List<StreamRange> ranges, long room, Moment readerBegan) {
     return ranges.isEmpty()
         ? completedFuture(Found.NOTHING)

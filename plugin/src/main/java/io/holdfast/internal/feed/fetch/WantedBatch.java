@@ -5,12 +5,10 @@ import io.holdfast.internal.feed.selection.EntryPart;
 import io.holdfast.internal.feed.selection.WantedRow;
 
 /**
- * A batch whose events a reader has yet to read. They come from its stream, or from a
- * <em>copy</em>: a cache of small batches, which is read for a whole log row at once.
- *
- * @param part the batch's log entry, and the first event that is still wanted
- * @param copies how many copies it costs to fetch. If 4 batches of a row with 10 copies are wanted,
- *     each costs 2.5. It is 0 if the batch is read from its stream
+ * A batch whose events a feed reader has yet to fetch. They are read either from their stream, or from a <em>copy</em>: writers store small batches a second time, and one request fetches the copies of a whole log row.
+ * @param row the log row that lists the batch
+ * @param selected the batch's log entry, and the first event that is still wanted
+ * @param copies its share of the cost of fetching the row's copies. If 4 batches of a row with 10 copies are wanted, each costs 2.5. It is 0 if the batch is read from its stream
  */
 public record WantedBatch(WantedRow row, EntryPart part, double copies) {
   /**

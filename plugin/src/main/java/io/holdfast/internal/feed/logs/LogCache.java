@@ -38,18 +38,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data that all readers of an actor system share: the list of writers, and the latest rows of
- * their logs. It also checks a new reader's positions against them. Thread-safe.
+ * Caches the list of writers and the latest rows of each writer's log, for all feed readers of an actor system. Most readers wait at the ends of the logs, so one read can serve them all. Thread-safe.
  *
- * <p>While there are readers, the ends of the logs are read for all of them: when their writers
- * send notifications, and by {@link LogPolls}. Rows that this actor system writes are known without
- * a read. A reader that is further behind reads for itself, and for others that come to the same
- * rows soon. So do all readers of logs that have ended.
+ * <p>The cached rows of a log are called its tail here. While there are readers, a tail grows in three ways: when this node writes a row itself, when another writer sends a notification, and when {@link LogPolls} polls. A reader that is behind the tail, or reads a log that has ended, makes its own reads, which others may share for a short time.
  *
- * <p>A reader calls {@link #listen}. Whenever it is woken, it tries {@link #latest}, which answers
- * from the log's cached last rows (its <em>tail</em>), and then {@link #readShared}. Reads fetch
- * only the {@link Lanes} that the node's readers want. A <em>hint</em> is a notification. A
- * <em>gap</em> is a missing row that later rows show as stored: it may be deleted or lost.
+ * <p>A reader registers with {@link #listen}. Whenever it is woken, it tries {@link #latest}, which answers from memory, and then {@link #readShared}. Reads fetch only the {@link Lanes} (groups of streams) that the node's readers want.
+ *
+ * <p>A gap is a missing row that later rows prove to have been stored. It has been deleted or lost, so readers are told instead of waiting for it.
  */
 public final class LogCache {
   private static final Logger LOG = LoggerFactory.getLogger(LogCache.class);
@@ -166,7 +161,9 @@ public final class LogCache {
     return writers.known();
   }
 
-  /** Readers read the rest of a log that has ended for themselves. */
+  /**
+   * Stops caching a log that has ended. Readers read its remaining rows themselves.
+   */
   private void dropLog(UUID writer) {
     synchronized (this) {
       tails.remove(writer);
@@ -180,12 +177,16 @@ public final class LogCache {
     tails.clear();
   }
 
-  /** Fails if no reader of this feed can have come to these positions. */
+  /**
+   * Fails if no reader of this feed can have reached these positions.
+   */
   public CompletionStage<KnownWriters> check(LogPositions positions) {
     return new PositionChecks(this, storage, queries).requireReachable(positions);
   }
 
-  /** Fails if rows are deleted that a reader needs, including those of entries that it awaits. */
+  /**
+   * Fails if retention has deleted rows that a reader at these positions still needs.
+   */
   public CompletionStage<Void> requireKept(LogPositions positions) {
     return new PositionChecks(this, storage, queries).requireKept(positions.beforeAwaited());
   }
@@ -212,7 +213,9 @@ public final class LogCache {
             });
   }
 
-  /** The cached rows from a position on: an empty list at the log's end, no list if uncached. */
+  /**
+   * The cached rows from a position on: an empty list at the log's end; absent if not cached.
+   */
   public synchronized Optional<List<LogRow>> latest(UUID writer, long from) {
     CachedLogTail tail = tails.get(writer);
     return tail == null ? Optional.empty() : tail.from(from);
@@ -298,7 +301,7 @@ public final class LogCache {
   public CompletionStage<List<LogRow>> readShared(
       UUID writer, long from, boolean isKnownStored, Moment since, Lanes lanes) {
     boolean isRowCached = latest(writer, from).filter(rows -> !rows.isEmpty()).isPresent();
-    // A reader that begins later could not use the rows of a lone one.
+    // A single reader has nobody to share with: later readers may not use earlier reads.
     CompletionStage<List<LogRow>> shared =
         listeners.size() <= 1
             ? read(writer, from, isKnownStored)
@@ -311,7 +314,8 @@ public final class LogCache {
               if (rows.isEmpty() && isKnownStored) {
                 return readRow(writer, from).thenApply(List::of);
               } else if (rows.isEmpty() && isRowCached) {
-                // The cached row lacks lanes, and no quorum has it yet. Pause, or the reader spins.
+                // The cached row lacks some lanes, and is not at quorum yet. Pause to avoid a busy
+                // loop.
                 return clocks.pause(settings.pollInterval()).thenApply(passed -> rows);
               }
               return completedFuture(rows);
@@ -323,7 +327,9 @@ public final class LogCache {
     return storedToByLog.getOrDefault(writer, 0L);
   }
 
-  /** Tells the readers if a row is missing, since they would wait for it for ever. */
+  /**
+   * Reads a page, and wakes the readers if it shows a gap, at which they would wait for ever.
+   */
   private CompletionStage<LogPage> readPage(UUID writer, long from) {
     return pages
         .read(writer, from, lanes())
@@ -365,9 +371,7 @@ public final class LogCache {
   }
 
   /**
-   * Stores rows that one reader has read for itself, if they are later than the known ones. Returns
-   * whether the other readers must be told. After the last reader has gone, nothing is stored:
-   * nobody would follow the log from there on, or forget the rows.
+   * Makes rows that one reader has read the new tail, if they are later than the cached ones. Returns whether the other readers must be woken. Nothing is cached after the last reader has gone, because nothing would extend or evict it.
    */
   private synchronized boolean replaceTailIfLater(UUID writer, long from, LogPage page) {
     CachedLogTail tail = tails.get(writer);
@@ -385,7 +389,9 @@ public final class LogCache {
     return tail != null; // Readers wait only at the end of a tail.
   }
 
-  /** This actor system has stored a row. */
+  /**
+   * Adds a row that this node has just written, which saves reading it.
+   */
   public void written(UUID writer, LogRow row) {
     boolean isNews;
     synchronized (this) {
@@ -433,7 +439,7 @@ public final class LogCache {
       cachedEnd = tail.end();
       inFlight = tail.reading;
       if (inFlight == null && tail.hasMore()) {
-        return; // The last page left rows behind, so readers read on by themselves.
+        return; // The last page was full, so readers continue by themselves.
       }
     }
     if (inFlight != null) {
@@ -462,8 +468,7 @@ public final class LogCache {
   }
 
   /**
-   * Whether a log must be read at the shorter interval: its writer lives, and has sent no
-   * notification for the latest known rows.
+   * Whether a log needs frequent polls: its writer is alive, but has sent no notification for the latest known rows.
    */
   boolean mayGrowWithoutHint(RegisteredWriter writer) {
     Long hinted = hintedEnds.get(writer.id());
@@ -477,9 +482,7 @@ public final class LogCache {
   }
 
   /**
-   * Forgets the known rows of a log if the next one is deleted. That happens when this node, or all
-   * of its readers, stood still for longer than rows are kept. Readers then read for themselves,
-   * and fail.
+   * Drops a log's tail if retention has deleted the next row. That happens when this node, or all of its readers, stalled for longer than rows are kept. Readers then make their own reads, and fail.
    */
   CompletionStage<Void> forgetDeleted(UUID writer) {
     return storage

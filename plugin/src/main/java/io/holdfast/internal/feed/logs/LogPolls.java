@@ -20,13 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for rows that no notification has announced, while a node has readers. Polls follow each
- * other, so they need no lock.
- *
- * <p>Each poll reads the logs of active writers that send no notifications. A <em>full</em> poll,
- * which is rarer, reads those of all active writers. A log <em>rests</em> if its writer is silent
- * or has reported it as idle. That writer may have added a row and died before it could say so. So
- * the resting logs are <em>sampled</em>: read in turn, one at each interval.
+ * Polls the writer logs for new rows while a node has feed readers. Writers normally announce their rows with notifications, but these can be lost, so polling is the fallback. Polls run one after the other, and need no lock.
+ * <ul>
+ * <li>Each poll reads the logs of active writers that send no notifications.
+ * <li>A full poll, which is rarer, reads the logs of all active writers.
+ * <li>The logs of writers that have reported being idle, or send no heartbeats, are called resting. Such a writer may still have added a row and died. So these logs are sampled round-robin, one per {@link #SAMPLE_INTERVAL}.
+ * </ul>
  */
 final class LogPolls {
   private static final Logger LOG = LoggerFactory.getLogger(LogPolls.class);
@@ -36,7 +35,9 @@ final class LogPolls {
   /** How often to check whether rows were deleted that readers still wait for. */
   private static final Duration DELETION_INTERVAL = Duration.ofMinutes(5);
 
-  /** A report that a log rests counts for this long. Living writers repeat it sooner. */
+  /**
+   * A writer's report that it is idle is trusted for this long. Live writers renew it sooner.
+   */
   private static final Duration IDLE_REPORT_AGE = Duration.ofSeconds(30);
 
   private enum Task {

@@ -7,16 +7,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The used part of a row.
- *
- * @param writer the number of the row's writer
- * @param entry the index of the last entry of which events have been used; all entries before it
- *     are completely used
- * @param sequenceNr the last event of that entry that has been used
- * @param keepsAwaited whether the row adopts batches, and the offset still awaits those of their
- *     originals that the reader awaited before the row. Offsets of earlier builds do not
- * @param isLastMatch whether the rest of the row has no event for the reader's {@linkplain
- *     #isOneTag one tag}. The offset then outlives the row
+ * The component of a feed offset that points into the middle of a writer log's row. A row lists several batches, each with several events, and a reader must be able to resume after any of these events.
+ * @param writer the number of the log's writer
+ * @param entry the index of the batch with the last delivered event; all earlier batches are done
+ * @param sequenceNr the last delivered event of that batch
+ * @param keepsAwaited matters only if the row logs a previous owner's batches again: whether the offset still lists their original entries as awaited. False in offsets of earlier releases
+ * @param isLastMatch whether the rest of the row has no event with the reader's {@linkplain #isOneTag single tag}. The offset then stays valid even after retention has deleted the row
  */
 public record UsedPart(
     long writer, int entry, long sequenceNr, boolean keepsAwaited, boolean isLastMatch) {
@@ -29,8 +25,7 @@ public record UsedPart(
   }
 
   /**
-   * Whether a filter asks for one tag and nothing else. An offset does not name its filter, so only
-   * these set and trust {@link #isLastMatch}: none of them includes another.
+   * Whether a filter asks for one tag and nothing else. An offset does not record its filter, so only such filters set and trust {@link #isLastMatch}: none of them is a wider form of another.
    */
   public static boolean isOneTag(FeedFilter filter) {
     Map<String, Set<String>> conditions = filter.conditions();

@@ -20,19 +20,13 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Chooses the logs that one reader has open, and moves its positions; {@link MergedLogs} orders
- * their rows. Positions name a log by its writer's number in the list of writers. A reader that
- * resumes in the middle of a row has a {@link UsedPart} of that row. Not thread-safe.
+ * Manages the writer logs that one feed reader is reading: it opens and closes them, and advances the reader's position in each. {@link MergedLogs} puts their rows in order. Not thread-safe.
  *
- * <p>A log is <em>living</em> until its writer is retired, and has then <em>ended</em>. For the
- * reader, it is <em>unread</em> until a row of it is passed, and <em>finished</em> when all are. A
- * reader's range may stop earlier in a log: {@code isAtEnd} always means the end of that range.
+ * <p>Each start of a node creates a new log, so there may be thousands, but a log costs nothing until it is opened. The logs of running writers (living logs) are opened at once. Those that have ended are opened a few at a time: the oldest first, and any on which rows of other logs depend.
  *
- * <p>A log costs nothing until it is opened. Living logs are opened at once, and ended ones a few
- * at a time: the oldest first, and the <em>awaited</em> ones, on which rows of other logs depend.
+ * <p>For the reader, a log is unread until it has passed a row, and finished when it has passed all. A reader's range may stop before a log's end; {@code isAtEnd} always refers to that range. Positions identify a log by its writer's number. A reader that resumes in the middle of a row also has a {@link UsedPart}.
  *
- * <p>The reader's cursor repeats these calls: {@link #update} the open logs, {@link #add} rows to
- * each that {@link #needsRows}, {@link #take} the next row, and {@link #pass} it.
+ * <p>The reader's cursor repeats these calls: {@link #update} the open logs, {@link #add} rows to each that {@link #needsRows}, {@link #take} the next row, and {@link #pass} it.
  */
 public final class LogMerge {
   /** A log is read further when at most this many of its rows are left. */
@@ -59,7 +53,7 @@ public final class LogMerge {
     // A writer that is not listed yet counts as the newest, so its log is not finished.
     this.merged =
         new MergedLogs(id -> positions.isFinished(writers.numberOf(id).orElse(Long.MAX_VALUE)));
-    positions.begun().forEach(this::openLog); // the logs that are neither unread nor finished
+    positions.begun().forEach(this::openLog); // the partly read logs
     openLiving(RegisteredWriter.FIRST_NUMBER);
     UsedPart part = positions.usedPart();
     if (part != null) {
@@ -80,9 +74,8 @@ public final class LogMerge {
   }
 
   /**
-   * Finishes logs, and opens those of new writers, further ended ones, and awaited ones.
-   *
-   * @param unknown gets the writers that rows wait for, and that are not in the list
+   * Closes finished logs, and opens those of new writers, more ended ones, and any that rows depend on.
+   * @param unknown gets the writers that rows depend on, but that are not in the list
    */
   public void update(Consumer<UUID> unknown) {
     long lastNewWriter = Math.min(writers.last(), range.lastWriter());
@@ -157,8 +150,7 @@ public final class LogMerge {
   }
 
   /**
-   * Where the reader finishes a log; empty if it has not ended. The reader may have begun a row
-   * after the end of a closed log before it learned of that end. It then completes that row.
+   * The position at which the reader finishes a log; empty if the log has not ended. If other nodes have closed the log, the reader may already have begun a row after its end. It then completes that row.
    */
   private OptionalLong finishOf(UUID id) {
     long number = numberOf(id);
@@ -213,12 +205,16 @@ public final class LogMerge {
     return Math.max(range.endOf(id).orElse(0L), finishOf(id).orElse(0L));
   }
 
-  /** Whether the rows that were read of a log need no later one for their outcomes. */
+  /**
+   * Whether the outcomes of all buffered rows of a log are known.
+   */
   public boolean areAllFinal(UUID id) {
     return merged.areAllFinal(id);
   }
 
-  /** Lets a {@linkplain #isDrained drained} log go on at a position, after these dependencies. */
+  /**
+   * Skips to a position in a {@linkplain #isDrained drained} log, once these dependencies are met.
+   */
   public void skip(UUID id, long to, Map<UUID, Long> after) {
     merged.skip(id, to, after);
   }
@@ -231,8 +227,7 @@ public final class LogMerge {
   }
 
   /**
-   * The next row, if one may be taken. A row of which a part has been used comes before all others.
-   *
+   * The next row, if one may be taken. A partly delivered row comes before all others.
    * @param reading the logs with a read in flight, which may turn out to have the oldest row
    */
   public Optional<Taken> take(Set<UUID> reading) {
@@ -244,7 +239,9 @@ public final class LogMerge {
     return reading.stream().anyMatch(this::isDrained) ? Optional.empty() : merged.take();
   }
 
-  /** The next row of a log, if it could be taken but no later row says which entries are void. */
+  /**
+   * The next row of a log, if all that it waits for is a later row with its entries' outcomes.
+   */
   public Optional<LogRow> undecided(UUID id) {
     UsedPart used = positions.usedPart();
     return open.containsKey(id) && (used == null || used.writer() == numberOf(id))
@@ -252,12 +249,16 @@ public final class LogMerge {
         : Optional.empty();
   }
 
-  /** Takes the {@link #undecided} row, with the indexes of its void entries. */
+  /**
+   * Takes the {@link #undecided} row, given the indexes of the entries to skip.
+   */
   public Taken decide(UUID id, Set<Integer> voided) {
     return merged.decide(id, voided);
   }
 
-  /** Moves the positions behind a row that was taken. */
+  /**
+   * Advances the reader's position past a row that was taken.
+   */
   public void pass(Taken taken) {
     positions.use(numberOf(taken.writer()), taken.row().position(), taken.next());
     finishIfAllPassed(taken.writer());

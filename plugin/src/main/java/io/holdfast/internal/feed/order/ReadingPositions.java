@@ -18,8 +18,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mutable form of {@link LogPositions}, which explains the fields. A reader's {@link LogMerge}
- * moves it row by row, and offsets are made from {@link #current}. Not thread-safe.
+ * One feed reader's current position in every writer log. It advances row by row, and {@link #current} takes the immutable snapshot, {@link LogPositions}, from which offsets are made. Not thread-safe.
+ *
+ * <p>Writers are numbered. To keep offsets short, only partly read logs have an entry in {@code positions}. A log is unread if its number is in {@code unread}, or is at least {@code nextWriter}. All other logs are finished.
+ *
+ * <p>Two lists cover rare cases after a writer's crash. {@code awaited} has passed entries whose events may still arrive. {@code decided} has rows whose outcomes the reader determined itself, so that it does not deliver their batches again from another log.
  */
 public final class ReadingPositions {
   private long nextWriter;
@@ -30,7 +33,9 @@ public final class ReadingPositions {
   private List<DecidedRow> decided;
   private final Set<Long> closed = new HashSet<>();
 
-  /** These positions as they are now; {@code null} after a change, until somebody asks. */
+  /**
+   * The cached snapshot; {@code null} after a change.
+   */
   private @Nullable LogPositions current;
 
   public ReadingPositions(LogPositions begin) {
@@ -42,7 +47,9 @@ public final class ReadingPositions {
     this.decided = begin.decided();
   }
 
-  /** The positions between two rows. */
+  /**
+   * A snapshot of the positions, between two rows.
+   */
   public LogPositions current() {
     LogPositions now = current;
     if (now == null) {
@@ -62,17 +69,23 @@ public final class ReadingPositions {
     return unread;
   }
 
-  /** The part of the next row that was used before this run, if it is not taken yet. */
+  /**
+   * Where the reader resumes within its next row; null if it starts between rows.
+   */
   public @Nullable UsedPart usedPart() {
     return usedPart;
   }
 
-  /** The writers of the logs of which some rows have been used, but not all. */
+  /**
+   * The numbers of the partly read logs.
+   */
   List<Long> begun() {
     return List.copyOf(positions.keySet());
   }
 
-  /** The next row to use of a log that is not finished. */
+  /**
+   * The position of the next row in a log that is not finished.
+   */
   public long of(long writer) {
     return positions.getOrDefault(writer, LogRow.FIRST_POSITION);
   }
@@ -89,7 +102,9 @@ public final class ReadingPositions {
     current = null;
   }
 
-  /** Moves on behind a row, and any rows that were skipped with it. */
+  /**
+   * Advances past a row, and any rows that were skipped with it.
+   */
   void use(long writer, long position, long next) {
     assert position == of(writer) && !isFinished(writer)
         : WHOLE_FEED.violated("an offset moves row by row", current());
@@ -111,7 +126,9 @@ public final class ReadingPositions {
     current = null;
   }
 
-  /** Finishes a log that others have closed. Offsets keep its position until {@link #finish}. */
+  /**
+   * Finishes a log that other nodes have closed. Offsets keep its position until {@link #finish}.
+   */
   void close(long writer) {
     closed.add(writer);
   }

@@ -25,10 +25,9 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns log rows into their events. Incoming rows queue up in {@link WantedEvents}, from which
- * {@link ReadAhead} reads pages. A page holds memory of the budget until its last event has been
- * used and the reader asks for more. A reader is <em>fast</em> if it has used its last page
- * quickly. For a slow one, no other page is held and no more rows are taken from the logs.
+ * The stream stage that turns selected rows of the writer logs into their events. Incoming rows queue up in {@link WantedEvents}, from which {@link ReadAhead} fetches pages of events.
+ *
+ * <p>It also applies backpressure. A page holds memory in the node's budget for reads until its last event has been consumed and the reader asks for more. If the reader consumed its last page slowly, nothing is prefetched and no more rows are pulled until it asks.
  */
 public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedRow>> {
   private final Inlet<List<WantedRow>> in = Inlet.create("FeedPages.in");
@@ -100,7 +99,8 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
 
             @Override
             public void onUpstreamFailure(Throwable failure) {
-              // Resuming at the interruption's offset would skip the events that still wait here.
+              // The failure has an offset to resume at, which would skip the events still queued
+              // here.
               failStage(
                   failure instanceof FeedInterruptedException interrupted && !isDone()
                       ? interrupted.reason() // the same failure, without the offset

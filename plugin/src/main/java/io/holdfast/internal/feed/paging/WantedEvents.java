@@ -27,22 +27,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
 /**
- * The events that one reader has taken from the logs, as pages. {@link FeedPages} adds rows, and
- * asks for the pages. Most events come from <em>copies</em>, a cache of each log row's batches. A
- * {@link Window} plans the reads of streams for the others, and puts all into the feed's order.
- * Rows may be added while a page is read.
+ * The queue of batches that one feed reader has selected from the writer logs, and a cursor that fetches their events page by page. {@link FeedPages} adds rows and asks for pages; rows may be added while a page is read.
  *
- * <p>The sizes of events are unknown before the read. So a page takes as many batches as the {@link
- * Estimate} allows, and reserves memory for them, its <em>room</em>. If they do not fit, the page
- * is <em>cut</em>, and the remaining batches return to the queue.
+ * <p>Most events come from <em>copies</em>: writers store small batches a second time, in the order of their log, so that one request fetches many. The other batches are read from their streams. A {@link Window} plans those reads, and restores the feed's order.
+ *
+ * <p>The sizes of events are unknown before the read. So a page takes as many batches as the {@link Estimate} allows, and reserves memory for them. If they do not fit, the page is truncated, and the remaining batches return to the queue.
  */
 public final class WantedEvents implements PageCursor<FeedRow> {
   /**
    * The sizes to expect, from the previous page. A page without events halves them.
-   *
    * @param eventBytes the average size of an event
-   * @param maxEvents after a cut, only twice the events that did fit. Streams are read in parallel,
-   *     but used in the order of the logs, so everything behind a cut is read again
+   * @param maxEvents after a truncated page, only twice the events that did fit. Streams are read in parallel but delivered in order, so everything after a truncation is wasted and read again
    * @param largestRow the bytes of the largest recent row; falls by at most half with each page
    */
   private record Estimate(long eventBytes, long maxEvents, int largestRow) {
@@ -99,7 +94,9 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     }
   }
 
-  /** The events or copies that wait for their page. This limits how far the reader runs ahead. */
+  /**
+   * The number of queued events or copies, which limits how far the reader runs ahead.
+   */
   synchronized long size() {
     return size;
   }
@@ -127,10 +124,12 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     return requestFor(batches, copies);
   }
 
-  /** A request names the memory that it needs. Its batches stay queued until it has that room. */
+  /**
+   * Describes the read and the memory that it needs. The batches stay queued until it is sent.
+   */
   private Request<FeedRow> requestFor(List<WantedBatch> batches, double copiesToFetch) {
     String operation = EventPages.operation(batches.get(0).part().entry().persistenceId());
-    if (removed.needsCheck(batches)) { // The next page reads those that remain.
+    if (removed.needsCheck(batches)) { // First drops the batches of streams that a truncation has emptied.
       return new Request<>(
           operation,
           Need.of(0),
@@ -151,7 +150,9 @@ public final class WantedEvents implements PageCursor<FeedRow> {
         operation, need, room -> readStreams(dequeue(batches), window, room, heldByCopies));
   }
 
-  /** Reads the copies. Then the room must grow for the other batches, which may be refused. */
+  /**
+   * Reads the copies, and then grows the reservation for the other batches, which may be refused.
+   */
   private CompletionStage<List<FeedRow>> readCopies(List<WantedBatch> batches, Reservation room) {
     Lanes lanes = Lanes.ofSlices(filter.sliceRange().min(), filter.sliceRange().max());
     return copyReads
@@ -167,7 +168,9 @@ public final class WantedEvents implements PageCursor<FeedRow> {
             });
   }
 
-  /** Reads the window's ranges into the room that its copies leave. */
+  /**
+   * Reads the batches without copies from their streams, within the remaining reserved memory.
+   */
   private CompletionStage<List<FeedRow>> readStreams(
       List<WantedBatch> batches, Window window, Reservation room, long heldByCopies) {
     return streamReads
@@ -185,7 +188,9 @@ public final class WantedEvents implements PageCursor<FeedRow> {
             });
   }
 
-  /** Queues a page that is too large again, without copies: only reads of streams fit any room. */
+  /**
+   * Requeues a page that is too large. It will be read from the streams, which works with any size.
+   */
   private List<FeedRow> retryFromStreams(List<WantedBatch> batches, Reservation room) {
     putBack(batches.stream().map(batch -> batch.inStreamFrom(/* sequenceNr= */ 0)).toList());
     room.resize(0);

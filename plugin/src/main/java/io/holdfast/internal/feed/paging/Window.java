@@ -16,12 +16,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the reads for one page of {@link WantedEvents}, and puts their results back into the feed's
- * order. A batch whose cached <em>copy</em> was found needs no read.
+ * Plans the reads for one page of the feed, and puts their results back into the feed's order. Consecutive batches of a stream are merged into one range, which saves requests. A batch needs no read if its events were already found in a <em>copy</em>, the cache of small batches.
  *
- * <p>For example, the batches a:1–2, b:7 and a:3 become the {@link #ranges} a:1–3 and b:7. If only
- * the first range fits into memory, the {@link #page} has a:1–2. Its rest is b:7 and a:3, because
- * a:3 must not overtake b:7.
+ * <p>For example, events 1–2 of stream a, 7 of b, and 3 of a become the {@link #ranges} a:1–3 and b:7. If only the first range fits into memory, the {@link #page} has a:1–2. Its rest is b:7 and a:3, because a:3 must not overtake b:7.
  */
 final class Window {
   /**
@@ -43,7 +40,9 @@ final class Window {
   /** For each batch without a copy, the index of its range. */
   private final int[] rangeOf;
 
-  /** Takes for each batch its copy's events, or null. An empty list means that none has a copy. */
+  /**
+   * {@code copies} has each batch's copied events, or null. It is empty if no batch has a copy.
+   */
   Window(List<WantedBatch> batches, List<@Nullable List<EventRow>> copies) {
     this.batches = batches;
     this.copies = copies;
@@ -126,7 +125,9 @@ final class Window {
     return new Page(events, bytes, List.of(), deleted);
   }
 
-  /** The offset of the event, or of its last part, may be within the row. But no match follows. */
+  /**
+   * Notes in the last event's offset that its log row has no further match for the reader's tag.
+   */
   private static void flagLastMatch(List<FeedRow> events) {
     FeedRow event = events.remove(events.size() - 1);
     events.add(new FeedRow(event.row(), FeedPosition.of(event.offset()).asLastMatch()));

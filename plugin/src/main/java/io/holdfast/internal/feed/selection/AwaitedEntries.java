@@ -31,13 +31,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The early entries that one reader has passed without their events. An early entry is logged while
- * its event is in flight. If the event stays missing, a reader normally rules it out by revoking
- * the writer. A reader that cannot write goes on instead, to get the other events.
+ * The writer log entries that one feed reader has passed although their events were missing and may still arrive. Not thread-safe.
  *
- * <p>That reader's offsets name these entries, so no event is lost that arrives later. Such an
- * event is delivered when its stream shows it, and at the latest before the stream's next one. Not
- * thread-safe.
+ * <p>A single event is logged in parallel with its own write. If the event stays missing, a reader normally rules it out by revoking the writer's ownership of the stream. A reader that cannot write to Cassandra moves on instead, so that it gets the other events.
+ *
+ * <p>Its offsets then list these entries, so that no late event is lost, even across a restart. Such an event is delivered when it appears in its stream, and at the latest before the stream's next event.
  */
 public final class AwaitedEntries {
   public record Awaited(EntryPlace place, UUID writer, LogRow row) {
@@ -46,7 +44,9 @@ public final class AwaitedEntries {
     }
   }
 
-  /** With the latest finding on whether the entry's event is stored. */
+  /**
+   * An entry, and the latest finding on whether its event is stored.
+   */
   private record Known(Awaited awaited, Verdict verdict) {}
 
   private final ReadingPositions positions; // writes the awaited entries into offsets
@@ -143,9 +143,7 @@ public final class AwaitedEntries {
   }
 
   /**
-   * Returns the entries that must be delivered before a row. Adds those to {@code relogged} that
-   * the row logs again, and so delivers itself. Suppose event 5 is awaited. If the row logs event
-   * 6, even in a void entry, event 5 must be stored by now, and is due.
+   * Returns the entries that must be delivered before a row, because the row continues their streams. Suppose event 5 is awaited. If the row logs event 6, even as failed, event 5 must be stored by now. Entries that the row itself logs again are added to {@code relogged} instead.
    */
   List<Awaited> overtakenBy(Taken taken, List<Awaited> relogged) {
     LogRow row = taken.row();

@@ -4,10 +4,9 @@ package io.holdfast.internal.feed.selection;
 import io.holdfast.internal.writerlog.LogEntry;
 
 /**
- * The part of a log entry that a reader still needs.
- *
- * @param index of the entry in its row
- * @param fromSequenceNr the first event of the part; the reader has used the events below it
+ * A writer log's entry for one batch of events, as a feed reader has selected it. The reader usually needs the whole batch, but only its remaining events if it resumes in the middle.
+ * @param index the entry's index in its log row
+ * @param fromSequenceNr the first event that is needed; the reader has already had those below it
  */
 public record EntryPart(LogEntry entry, int index, long fromSequenceNr) {
   public long events() {

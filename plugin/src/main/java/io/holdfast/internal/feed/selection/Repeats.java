@@ -21,16 +21,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Finds the entries of a row whose batches one reader has delivered before, in this run or before
- * its offset.
+ * Finds the batches in a writer log row that one feed reader has already delivered, in this run or before its starting offset. A batch can be logged twice: if its writer dies, the stream's next owner <em>adopts</em> it, that is, logs it again in its own log.
  *
- * <p>{@link DecidedRows} has the batches that the reader took without an acknowledgement. Any other
- * batch has a second valid entry only if it was adopted. So {@link PassedBatches} is asked about
- * each adopted entry, and about an ordinary one only if an adoption may have overtaken it. The
- * reader knows the adoptions of this run. It finds the earlier ones with one read of each log's
- * pointers.
+ * <p>There are two sources. {@link DecidedRows} has the batches that the reader delivered without their writer's acknowledgement. For all others, {@link PassedBatches} can look the answer up. That costs reads, so it is asked only about adopted entries, and about original entries whose adoption the reader may have passed first. The reader remembers the adoptions of this run. It learns of earlier ones from each log's pointers, the records that lead from a batch to its adoption.
  *
- * <p>The reader must not move, or call again, until it has the answer.
+ * <p>The reader must not advance, or call again, until it has the answer.
  */
 public final class Repeats {
   private static final int MAX_ADOPTIONS = 100_000;
@@ -38,7 +33,9 @@ public final class Repeats {
   private final LogCache logs;
   private final RowSelection selection;
 
-  /** No adoption before the reader's offset is of a later writer's batch. */
+  /**
+   * The last writer at the reader's start. Batches of later ones cannot have been adopted before it.
+   */
   private final long lastEarlierWriter;
 
   /** The keys of batches whose adoption the reader may have passed. */
@@ -93,7 +90,9 @@ public final class Repeats {
     return loaded.thenCompose(done -> addPassed(suspects, passed, orOriginal, repeated));
   }
 
-  /** No batch of this row or a later one has a log position below the row's {@code deletableTo}. */
+  /**
+   * Loads the pointers that concern this row and later ones, which start at {@code deletableTo}.
+   */
   private CompletionStage<Void> readPointers(Taken taken) {
     logsWithReadPointers.add(taken.writer());
     return logs.queries()

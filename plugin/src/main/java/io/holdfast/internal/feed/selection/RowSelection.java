@@ -22,12 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Applies one reader's filter to each log row that its cursor takes, and moves its positions past
- * the row. The selected batches become a {@link WantedRow}, whose events a later stage fetches.
+ * Applies one feed reader's filter to each row of the writer logs, and advances the reader's positions past the row. A row lists batches of events. The matching ones become a {@link WantedRow}, whose events a later stage fetches. Not thread-safe.
  *
- * <p>An event's offset has the positions before the row, and a {@link UsedPart} such as "entry 3,
- * event 17", after which a restarted reader resumes. The last event gets the positions after the
- * row. Entries whose events are missing wait in {@link AwaitedEntries}. Not thread-safe.
+ * <p>This class also defines each event's offset. It consists of the positions before the row and a {@link UsedPart} such as "entry 3, event 17", after which a restarted reader resumes. The row's last event gets the positions after the row.
+ *
+ * <p>Rarely, a reader must pass an entry whose event is not stored yet but may still arrive. Such entries are kept in {@link AwaitedEntries}, and delivered later.
  */
 public record RowSelection(
     String storeId,
@@ -38,10 +37,9 @@ public record RowSelection(
     Clocks clocks,
     Measurements measurements) {
   /**
-   * Moves the positions past a row. Awaited events come first if the row continues their streams.
-   *
-   * @param isDecided whether the reader itself has judged any of the valid entries
-   * @param missing the row's entries to await, because they lack events and cannot be revoked
+   * Advances the positions past a row. If the row continues the stream of an awaited event, that event is delivered first.
+   * @param isDecided whether the reader determined the outcome of any valid entry itself, because the writer did not publish it
+   * @param missing the row's entries whose events are missing but may still arrive
    * @param wanted gets the events to deliver
    */
   public void pass(
@@ -58,7 +56,9 @@ public record RowSelection(
     selectAndPass(taken, isDecided, relogged, logs).ifPresent(wanted::add);
   }
 
-  /** Ends the wait for entries whose events have arrived. Each has one event, so one offset. */
+  /**
+   * Delivers awaited entries whose events have arrived. Each has one event, and so one offset.
+   */
   public void deliver(List<Awaited> arrived, List<WantedRow> wanted) {
     for (Awaited one : arrived) {
       LogPositions before = positions.current();
@@ -86,7 +86,9 @@ public record RowSelection(
     return !awaited.isEmpty() && awaited.contains(new EntryPlace(writerNr, row.position(), index));
   }
 
-  /** Empty if nothing is wanted. In either case, {@code logs.pass} moves {@link #positions}. */
+  /**
+   * Selects the row's wanted entries, and advances past the row. Empty if none is wanted.
+   */
   private Optional<WantedRow> selectAndPass(
       Taken taken, boolean isDecided, List<Awaited> relogged, LogMerge logs) {
     measurements.add(Quantity.FEED_ROWS, 1);
@@ -127,9 +129,7 @@ public record RowSelection(
   }
 
   /**
-   * Ends the waits that the row's entries replace, and records the decided ones. Returns the
-   * positions at each entry. These still await what later entries log again, or {@link Repeats}
-   * would take it for delivered.
+   * Stops awaiting the events that this row logs again, and records the entries that the reader decided itself. Returns the positions at each entry. These still list an awaited event until the entry that logs it again, or {@link Repeats} would consider it delivered after a restart.
    */
   private Map<Integer, LogPositions> passEntries(
       Taken taken, long writerNr, boolean isDecided, List<Awaited> relogged) {
@@ -175,7 +175,9 @@ public record RowSelection(
     return wanted;
   }
 
-  /** A row's copies (cached events) are read together, so all count in the read-ahead limit. */
+  /**
+   * Counts the row's batches that have a cached copy. All are fetched together, wanted or not.
+   */
   private static int countCopies(Taken taken, List<EntryPart> wanted) {
     int copies = 0;
     if (wanted.stream().anyMatch(part -> part.entry().copy() != null)) {

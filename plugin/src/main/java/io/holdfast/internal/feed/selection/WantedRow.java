@@ -5,12 +5,10 @@ import io.holdfast.feed.FeedOffset;
 import java.util.List;
 
 /**
- * Events that a reader wants, and that are read together: those of a log row, or those of a stream.
- *
- * @param after the offset after all of them
- * @param parts for each wanted entry, in order, the events that are still to read; at least one
- * @param copies how many entries of the log row have a <em>copy</em>, a cache of their events that
- *     is read for the whole row. Unwanted entries count, too; 0 if no part has one
+ * The batches that a feed reader has selected from one row of a writer log, before their events are fetched. It also computes each event's offset. A reader that scans the stored streams uses the same form for one stream's events.
+ * @param after the offset after all these events
+ * @param entries the selected entries, in order; at least one
+ * @param copies how many of the row's batches are also cached as <em>copies</em>, which are fetched for the whole row at once. Unselected batches count, too; 0 if no selected batch has a copy
  */
 public record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts, int copies) {
   public WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts) {

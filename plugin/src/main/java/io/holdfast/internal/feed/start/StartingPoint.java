@@ -31,24 +31,21 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
- * Turns the present ends of the logs into the positions of a new reader. The ends alone could make
- * it miss an event:
- *
+ * Finds the positions in the writer logs at which a feed reader starts "now". The current ends of the logs are not enough, because a single event is logged in parallel with its own write:
  * <ol>
- *   <li>A writer logs event 5 in row 7, as an <em>early</em> entry: the event is still in flight.
- *   <li>The reader begins after row 7.
- *   <li>Event 5 is stored and acknowledged after the reader's start, but is never delivered.
+ * <li>A writer logs event 5 in row 7, while the event itself is still in flight.
+ * <li>The reader starts after row 7.
+ * <li>Event 5 is stored and acknowledged after the reader's start, but is never delivered.
  * </ol>
  *
- * <p>So the start waits while row 7 is <em>open</em>: until a later row gives its outcome. If it
- * stays open, {@link #find} looks for event 5 itself.
- *
- * @param limit how long to wait for a row, from when it was logged. After that, its writer has
- *     probably died
+ * <p>So the start waits while row 7 is open, that is, until a later row publishes its outcome. If it stays open, {@link #find} looks for event 5 in its stream.
+ * @param limit how long to wait for a row, from when it was logged. After that, its writer has probably died
  */
 public record StartingPoint(
     FenceStorage<?> storage, LogQueries pages, Clocks clocks, Duration limit) {
-  /** A writer decides its last row after some 10 ms. */
+  /**
+   * A writer publishes the outcome of its last row after about 10 ms.
+   */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
 
   /** For tests: only the waiting of {@link #find}. */
@@ -79,9 +76,7 @@ public record StartingPoint(
   }
 
   /**
-   * Waits, and then decides the early entries that still lack their events. So the event of each
-   * entry before the positions is in its stream, or is logged again after them, or is
-   * <em>awaited</em>: the positions name its entry, and the reader keeps looking for it.
+   * Waits for the open rows, and then resolves their entries whose events are still missing. As a result, the event of each entry before the positions is in its stream, or is logged again after them, or is <em>awaited</em>: the positions list its entry, and the reader keeps looking for it.
    */
   public CompletionStage<LogPositions> find(FeedSnapshot ends, EntryVerdicts verdicts) {
     Queue<EntryPlace> awaited = new ConcurrentLinkedQueue<>();
@@ -104,7 +99,9 @@ public record StartingPoint(
                     }));
   }
 
-  /** Whether the reader must await an entry's event, because it can be neither found nor voided. */
+  /**
+   * Whether an entry's event is missing but cannot be ruled out, so that the reader must await it.
+   */
   private CompletionStage<Boolean> mustAwait(
       UUID writer, LogRow row, int index, EntryVerdicts verdicts) {
     LogEntry entry = row.entries().get(index);
@@ -118,13 +115,12 @@ public record StartingPoint(
                 batch.isPresent()
                     ? completedFuture(Verdict.VALID)
                     : verdicts.decide(writer, row, index))
-        // A missing event may still come. The verdicts delay each repeat, and finally revoke.
+        // A missing event may still arrive. Each repeat is delayed, and finally revokes the writer.
         .thenCompose(
             verdict ->
                 verdict == Verdict.MISSING
                     ? mustAwait(writer, row, index, verdicts)
-                    : completedFuture(!verdict.isFinal())) // A claim runs, or revoking has failed.
-        // Damage stops only the readers of that stream.
+                    : completedFuture(!verdict.isFinal())) // A takeover is running, or revoking has failed. Damage stops only that stream's readers.
         .exceptionallyCompose(
             failure ->
                 DamageException.in(failure).isPresent()

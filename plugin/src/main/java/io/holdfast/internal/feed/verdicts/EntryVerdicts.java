@@ -27,21 +27,18 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Tells readers whether to deliver the entries of the overdue rows at the end of a log.
- * Thread-safe.
+ * Decides whether feed readers should deliver the last entries of a writer log when their writer has not published their outcomes in time. Thread-safe.
  *
- * <p>Normally a later log row says which entries were acknowledged. If the writer dies first, the
- * {@link EntryResolver} must read each entry's stream. Its answer is a {@link Verdict}. This takes
- * several requests, so the readers of a node share one {@link Inquiry} for each entry.
+ * <p>Each entry stands for a batch of events, and normally a later log row says whether that batch was acknowledged. If the writer dies first, an {@link EntryResolver} must look at the batch's stream to reach a {@link Verdict}. That takes several requests, so the readers of a node share one {@link Inquiry} per entry.
  *
- * <p>For example, a writer logs an early entry and dies before the event is stored. The verdict is
- * {@code MISSING}, and readers ask again. After {@link #REVOCATION_DELAY}, the inquiry revokes the
- * writer's epoch. The verdict is then {@code VOID}, which is final and needs no more reads.
+ * <p>For example, a writer logs an entry and dies before the event itself is stored. The verdict is {@code MISSING}, and readers ask again. After {@link #REVOCATION_DELAY}, the inquiry revokes the writer's ownership of the stream, so that the event can never be acknowledged. The verdict is then {@code VOID}, which is final: readers skip the entry.
  */
 public final class EntryVerdicts {
   private static final int MAX_REMEMBERED = 10_000;
 
-  /** How long a missing batch is awaited. A revocation would fail a write that is only slow. */
+  /**
+   * How long to wait for a missing batch. An earlier revocation could fail a write that is only slow.
+   */
   private static final Duration REVOCATION_DELAY = Duration.ofSeconds(3);
 
   private record RowKey(UUID writer, long position) {}
@@ -97,7 +94,9 @@ public final class EntryVerdicts {
                     : decideEntries(writer, found.get(0), needed, entries));
   }
 
-  /** A reader may have only some lanes of a row. Only a read of all makes the row durable. */
+  /**
+   * Reads the whole row, if the reader has only some streams' entries. Only such a read repairs the row to a quorum.
+   */
   private CompletionStage<List<LogRow>> readAllLanes(UUID writer, LogRow row) {
     RowKey key = new RowKey(writer, row.position());
     return Lanes.ALL.areIn(List.of(row))

@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Calls the application's handler, after the earlier calls of the instance that a {@link Turn}
- * names. Thread-safe.
- *
- * @param maxEvents the most stored events of a batch; {@link #ONE_BY_ONE} if the handler gets one
- *     event at a time. Each part of a split event then has a call of its own
- * @param handler handles events without their offset
- * @param transactional the same handler, if it stores the offset
+ * A subscription's handler, together with the options for calling it. The three kinds of handlers, for single events, for batches and for transactions, are all adapted to a {@link FeedBatchHandler} here. Each call takes a {@link Turn}, which orders it after the earlier calls of the same instance. Thread-safe.
+ * @param maxEvents the most stored events of a batch; {@link #ONE_BY_ONE} if the handler gets one event at a time. If an upcaster splits an event, each part then has a call of its own
+ * @param handler handles events, without storing their offset
+ * @param transactional the same handler, if it stores the offset in its own transactions
+ * @param policy what to do with an event that keeps failing
+ * @param calls runs the calls, and times them out
  * @param payloadType the handler gets no events of other known types
+ * @param erasures the callback for erased personal data, if the application has set one
  */
 public record EventHandling(
     int maxEvents,
@@ -94,7 +94,9 @@ public record EventHandling(
         : Stages.oneByOne(events, event -> handleTogether(turn, List.of(event), target));
   }
 
-  /** A failure quotes no payload of a subject. */
+  /**
+   * Makes one call. Its failure is cleaned of messages that may quote an encrypted payload.
+   */
   private CompletionStage<?> handleTogether(
       Turn turn, List<FeedEvent> events, FeedBatchHandler target) {
     return Stages.translated(
@@ -109,7 +111,9 @@ public record EventHandling(
         HandlerException::withheld);
   }
 
-  /** With a callback for erasures: fails if the event was read in clear, but is erased by now. */
+  /**
+   * If erasures are followed, fails if the event was decrypted but its subject is erased by now.
+   */
   public CompletionStage<Void> requireUnerased(List<FeedEvent> parts) {
     return erasures.map(given -> given.requireUnerased(parts)).orElse(completedFuture(null));
   }

@@ -23,13 +23,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 
 /**
- * Calls a subscription's handler on threads that do no other work, and gives up calls that hang.
- * Each call in progress has a thread, so a handler that blocks delays only its own instance. Calls
- * with the same {@link Turn} run one after the other. Thread-safe.
+ * Runs the application's handler for a subscription, isolated from Holdfast's own threads, and abandons calls that hang. Each running call has its own thread, so a handler that blocks delays only its own instance of the subscription. Calls with the same {@link Turn} run one after the other. Thread-safe.
  *
- * <p>A call waits for its turn, runs the handler's method, and then waits for the stage that this
- * has returned. A timeout, an operator or a stop may <em>give it up</em>: its result fails, and its
- * thread is interrupted. A thread that ignores the interrupt is <em>lost</em> until it returns.
+ * <p>A call waits for its turn, runs the handler's method, and then waits for the stage that this returns. A timeout, an operator or a stop may give the call up: its result fails, and its thread is interrupted. A thread that ignores the interrupt counts as lost until it returns, and too many lost threads make further calls fail.
  */
 public final class HandlerCalls {
   /** The subscription no longer waits for a call. */
@@ -42,13 +38,13 @@ public final class HandlerCalls {
   }
 
   /**
-   * The instance whose earlier calls a call waits for.
-   *
-   * @param awaitsReturn whether a call that is given up keeps the turn until its method returns.
-   *     Its stage is not awaited, because it may never complete
+   * Names the queue in which a call waits: that of one instance of the subscription.
+   * @param awaitsReturn whether a call that is given up blocks the queue until its method returns. Its stage is not awaited, because it may never complete
    */
   public record Turn(int instance, boolean awaitsReturn) {
-    /** The call waits for none, and none waits for it. */
+    /**
+     * No queue: the call neither waits for others nor blocks them.
+     */
     public static final Turn NONE = new Turn(-1, false);
   }
 
@@ -61,8 +57,7 @@ public final class HandlerCalls {
   private static final ThreadLocal<CompletionStage<?>> RESULT_OF_RUNNING_CALL = new ThreadLocal<>();
 
   /**
-   * A read of offsets has its own limit. Callers share it, so it must end even without a {@code
-   * handlerTimeout}. And a short one may not suffice to get a connection from a pool.
+   * The least timeout for reading the handler's offsets. Callers share such a read, so it must end even without a {@code handlerTimeout}, and a short one may not suffice to get a pooled connection.
    */
   private static final Duration MIN_READ_TIMEOUT = Duration.ofMinutes(1);
 
@@ -115,7 +110,9 @@ public final class HandlerCalls {
     return submit(new Call<T>(turn, /* isRead= */ true, read));
   }
 
-  /** Whether a call that is no read has the instance's turn, or waits for it. */
+  /**
+   * Whether a call, other than a read of offsets, is running or queued for the instance.
+   */
   public boolean isHandling(int instance) {
     return turns.hasAny(instance, call -> !call.isRead);
   }
@@ -191,7 +188,9 @@ public final class HandlerCalls {
     final FutureTask<Boolean> task;
     volatile boolean occupiesThread; // Unlike isInMethod, this includes the result's callbacks.
 
-    /** Set before the result is checked: a give-up either sees this, or the method never runs. */
+    /**
+     * Set before the result is checked, so either giveUp sees it, or the method never runs.
+     */
     private volatile boolean isInMethod;
 
     Call(Turn turn, boolean isRead, Callable<? extends CompletionStage<? extends T>> handler) {

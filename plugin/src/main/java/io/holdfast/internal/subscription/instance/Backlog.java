@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The events that an instance has read, and has not yet <em>passed</em> (handled or parked). An
- * upcaster may split an event into <em>parts</em>, each of which is one delivery. Immutable.
+ * The events that an instance of a subscription has read from the feed, but has not yet handled or parked. It chooses the next batch for the handler, and isolates a bad event after a batch has failed. Immutable.
  *
- * <p>If the handler fails at a batch of the deliveries 0–9, the bad one is unknown. So {@code
- * singlesUntil} becomes 10. If 0–2 then pass and 3 fails, {@code from} is 3 and {@code attempts} 1.
+ * <p>If the handler fails on a batch of the items 0–9, the bad one is unknown. So {@code singlesUntil} becomes 10, and they are offered one by one. If 0–2 then succeed and 3 fails, {@code from} is 3 and {@code attempts} is 1.
  *
- * @param from how many of them are passed
- * @param singlesUntil the events before this index are offered one by one, to find a bad one
+ * <p>An upcaster may split a stored event into several <em>parts</em>, each of which is one item. A batch never separates them.
+ * @param read the items, as the feed delivered them
+ * @param from the index of the first item that is not done
+ * @param singlesUntil the events before this index are offered one by one
  * @param attempts how many failures count against the first event
- * @param parking the first event, if it is to be parked
+ * @param parking set if the first event must be parked, that is, stored for a later replay
  */
 record Backlog(
     List<Delivery> read,
@@ -45,7 +45,9 @@ record Backlog(
     return new Backlog(read, from + passed.size(), singlesUntil, 0, Optional.empty());
   }
 
-  /** After a failure of the handler: counts it against a single event, or splits a batch up. */
+  /**
+   * After a failure of the handler: counts it against a single event, or splits up a batch.
+   */
   Backlog blaming(List<Delivery> events) {
     return isSingle(events)
         ? new Backlog(read, from, Math.max(singlesUntil, from + 1), attempts + 1, parking)
@@ -85,7 +87,9 @@ record Backlog(
     return parts.get(parts.size() - 1);
   }
 
-  /** Names events in a status. */
+  /**
+   * Describes events for a status message.
+   */
   static String describe(List<Delivery> events) {
     return "%sevent %s of stream '%s'"
         .formatted(

@@ -8,37 +8,48 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
-/** Work that the {@link InstanceMachine} asks for, and the {@link InstanceRunner} carries out. */
+/**
+ * An action that the state machine of a subscription's instance requests. {@link InstanceMachine} is a pure function and only returns these values; {@link InstanceRunner} carries them out. An <em>instance</em> is a worker that feeds one share of the streams to the handler, and keeps its checkpoint in a row of its own.
+ */
 sealed interface Effect {
   /** Work whose result returns as one {@link InstanceInput}. Only one is in flight at a time. */
   sealed interface Step extends Effect {}
 
-  /** Takes the instance's row, so that no earlier owner can store an offset. */
+  /**
+   * Takes ownership of the instance's row, so that no previous owner can store a checkpoint.
+   */
   record Take() implements Step {}
 
-  /** Finds where to continue, and lists the parked events. */
+  /**
+   * Finds the offset at which to continue, and loads the list of parked (failed) events.
+   */
   record Open(FeedOffset reported) implements Step {}
 
-  /** Checks that the store is as the instance left it. */
+  /**
+   * Checks that nobody else has changed the stored progress, as a restore or a rebuild does.
+   */
   record Inspect(Orders orders, FeedOffset offset) implements Step {}
 
   /**
    * Passes events from the front of a list to the handler, unless they must wait.
-   *
-   * @param orders the subscription's stored definition, and what it means on this node
+   * @param orders the subscription's desired state
    * @param from the offset before the events
    * @param attempts the failures that count against the first event
-   * @param failures all failures since an event was passed
+   * @param failures all failures since an event was last handled or parked
    */
   record Offer(Orders orders, FeedOffset from, List<Delivery> events, int attempts, int failures)
       implements Step {}
 
   record Park(Orders orders, InstanceInput.MustPark parking) implements Step {}
 
-  /** Moves an idle instance to the offset that {@link Seek} has found, so that old logs can go. */
+  /**
+   * Advances an idle instance to the offset that {@link Seek} has found, so old logs can be deleted.
+   */
   record MoveOn(FeedOffset later) implements Step {}
 
-  /** Does the next part of the {@link Handover}. */
+  /**
+   * Takes the next step in changing the number of instances; see {@link Handover}.
+   */
   record HandOver(Subscription old, FeedOffset reported) implements Step {}
 
   /** Begins to read the feed. */
@@ -50,25 +61,39 @@ sealed interface Effect {
   /** Stops reading the feed. No further input comes from that reading. */
   record Unfollow() implements Effect {}
 
-  /** Looks for a later offset that has no event before it. */
+  /**
+   * Looks for a later offset to which an idle instance can skip without missing an event.
+   */
   record Seek(Orders orders, FeedOffset from) implements Effect {}
 
-  /** Stores the progress in the instance's row. */
+  /**
+   * Stores the checkpoint and status in the instance's row.
+   */
   record Report(InstanceProgress progress, boolean isIdle) implements Effect {}
 
-  /** Keeps an idle report fresh without writing the row. It may also check who owns the row. */
+  /**
+   * Renews the node's shared heartbeat instead of an idle instance's row. May also check its owner.
+   */
   record Beat(UUID pulse, boolean checksOwner) implements Effect {}
 
-  /** Sends a signal after a delay, in place of an earlier one of its kind. */
+  /**
+   * Sets a timer for a signal, replacing an earlier timer for the same signal.
+   */
   record Wake(InstanceInput.Signal signal, Duration delay) implements Effect {}
 
-  /** A reset or restore may have undone events, so {@code awaitHandled} waits for {@link Begin}. */
+  /**
+   * Makes callers of {@code awaitHandled} wait, because a reset or restore may have undone events.
+   */
   record Doubt() implements Effect {}
 
-  /** The instance knows its place again. */
+  /**
+   * Lets those callers be answered again, because the instance knows its offset.
+   */
   record Begin() implements Effect {}
 
-  /** Tells the callers that wait for these events. */
+  /**
+   * Tells the callers of {@code awaitHandled} that these events are done.
+   */
   record Announce(InstanceInput.Passed passed) implements Effect {}
 
   /** Logs and counts a failure after which the instance tries again. */

@@ -39,23 +39,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the steps of an instance that concern its events and its {@link ProgressStore}. There
- * is one step at a time. Its result is the next input of the {@link InstanceMachine}.
+ * Carries out the steps of a subscription's instance that concern events: opening and inspecting its stored progress, calling the handler, and parking. To <em>park</em> an event is to store it in a row in Cassandra for a later replay, so that the instance can move on. One step runs at a time, and its result is the next input of the {@link InstanceMachine}.
  *
- * <p>A step that finds the instance's view outdated, as after a restore or an erasure, returns
- * {@code DISPLACED}, and the instance opens its store and the feed again. A {@code List<Delivery>
- * event} has the parts of one stored event.
- *
- * <p>Most events go from {@link #offer} straight to {@link #handle}. If an event cannot be handled
- * here, or its stream may have <em>rows</em> (parked events in Cassandra), it takes a detour:
- *
+ * <p>Most events go from {@link #offer} straight to {@link #handle}. If this version of the application cannot handle an event, or its stream may have parked events, it takes a longer path:
  * <ol>
- *   <li>{@link #admit} looks at rows of the event itself, which an earlier delivery has left.
- *   <li>{@link #decide} asks the {@link WaitRule}: if event 5 is parked, 6 may have to queue up.
- *   <li>If the result is {@code MustPark}, the machine's next step is {@link #park}.
+ * <li>{@link #admit} checks whether an earlier delivery has parked this very event.
+ * <li>{@link #decide} asks the {@link WaitRule}: if event 5 is parked, 6 may have to wait behind it.
+ * <li>If the result is {@code MustPark}, the machine's next step is {@link #park}.
  * </ol>
  *
- * <p>An inspection also starts the replay of parked events that are due. It runs beside the steps.
+ * <p>An inspection also starts the replay of parked events that are due, which runs in the background.
+ *
+ * <p>A step returns {@code OUTDATED} if the instance's view no longer holds, as after a restore or an erasure of personal data. The instance then reopens its progress and the feed. A {@code List<Delivery> event} is one stored event, with all parts into which an upcaster has split it.
  */
 final class EventSteps {
   private final LocalSubscription local;
@@ -63,7 +58,7 @@ final class EventSteps {
   private final UUID owner;
   private final Session session; // Calls the handler, and moves the offset.
   private final ParkedRows rows;
-  private final ParkedQueues queues; // Remembers, by stream, which events may have rows.
+  private final ParkedQueues queues; // Remembers, by stream, which events may be parked.
   private final Optional<ErasureSteps> erasures;
   private final Function<List<ParkedEvent>, CompletionStage<?>> replay;
   private final AtomicBoolean isReplaying = new AtomicBoolean();
@@ -71,10 +66,14 @@ final class EventSteps {
   /** The offset at the last inspection. */
   private @Nullable FeedOffset inspectedAt;
 
-  /** An event that has a row, but that the store refuses to pass. A replay would wait for it. */
+  /**
+   * A parked event past which the offset could not be moved. It must not be replayed yet.
+   */
   private Optional<Delivery> unpassed = Optional.empty();
 
-  /** During an offer of an event that an operator skips: its last failure. */
+  /**
+   * If an operator has asked to skip the offered event, that event's last failure.
+   */
   private Optional<InstanceInput.Refused> skipped = Optional.empty();
 
   EventSteps(
@@ -103,12 +102,16 @@ final class EventSteps {
     return queues.parkedCount();
   }
 
-  /** The most consecutive failures of an event that is set aside. */
+  /**
+   * The most consecutive failures of any event that is retried in the background.
+   */
   int failedRetries() {
     return queues.retriedRows().stream().mapToInt(local.retries()::failures).max().orElse(0);
   }
 
-  /** Names an erasure, or else an event that is set aside, which is still retried. */
+  /**
+   * Describes a failed erasure, or else a failed event, that is retried in the background.
+   */
   Optional<String> retrying() {
     return erasures
         .flatMap(ErasureSteps::failure)
@@ -116,8 +119,7 @@ final class EventSteps {
   }
 
   /**
-   * A store that cannot be opened may be restored, with erased data in it. So the instance then
-   * retracts its report of the erasures that it has handled.
+   * Finds the offset at which to continue. If that fails, the handler's database may be under restore, which brings erased data back. So the instance then withdraws its report of handled erasures.
    */
   CompletionStage<InstanceInput> open(FeedOffset reported, UUID generation) {
     unpassed = Optional.empty();
@@ -149,9 +151,11 @@ final class EventSteps {
         .thenCompose(mayGoOn -> mayGoOn ? next.get() : completedFuture(DISPLACED));
   }
 
-  /** Notices a restore or a rebuild even without events, passes erasures, and starts replays. */
+  /**
+   * Notices a restore or a rebuild even without events, handles erasures, and starts due replays.
+   */
   CompletionStage<InstanceInput> inspect(Effect.Inspect step) {
-    // Listing all rows is costly, so only some inspections do it. In others, "listed" is empty.
+    // Listing all parked events is costly, so "listed" is empty in most inspections.
     return queues.look().thenCompose(listed -> inspectStore(listed, step));
   }
 
@@ -216,7 +220,9 @@ final class EventSteps {
     }
   }
 
-  /** Handles the leading events that need no detour. If there are none, the first one takes it. */
+  /**
+   * Passes the leading ordinary events to the handler. If there are none, decides about the first.
+   */
   CompletionStage<InstanceInput> offer(Effect.Offer offer, Optional<InstanceInput.Refused> toSkip) {
     skipped = toSkip;
     List<Delivery> all = offer.events();
@@ -225,7 +231,7 @@ final class EventSteps {
     }
     int unhindered = 0;
     while (unhindered < all.size()
-        && all.get(unhindered) instanceof Delivery.Given // this build can handle it
+        && all.get(unhindered) instanceof Delivery.Given // not deferred or unreadable
         && !queues.concern(all.get(unhindered))) { // neither parked nor behind a parked event
       unhindered++;
     }
@@ -251,14 +257,14 @@ final class EventSteps {
         return completedFuture(new InstanceInput.MustPark(event, Optional.empty()));
       }
     }
-    // With rows, the instance meets the event again after a reset, a rebuild or a crash. The stored
-    // offset is still before the event, so all rows from each time that it was parked can go first.
+    // If it has rows, the instance has met the event again after a reset, a rebuild or a crash. The
+    // stored offset is still before the event, so it is safe to remove all its rows first.
     if (ownRows.isEmpty() || !local.progress().mayPassParkedLate()) {
       return Stages.oneByOne(ownRows, row -> rows.rowsOf(row).thenCompose(this::removeAsOwner))
           .thenCompose(removed -> decide(event, offer, /* receipt= */ Optional.empty()));
     }
-    // Here a late transaction may move that offset past the event. So the store removes the rows
-    // only after it has committed a receipt, which names the handled part or the whole event.
+    // Here a delayed transaction may still move that offset past the event. So the rows are removed
+    // only after the handler's transaction has committed a receipt for the event.
     ParkedEvent row = ownRows.get(0);
     OptionalInt part = ownRows.size() == 1 ? row.part() : OptionalInt.empty();
     return decide(event, offer, Optional.of(new Receipt(row.streamId(), row.version(), part)));
@@ -267,7 +273,7 @@ final class EventSteps {
   private CompletionStage<InstanceInput> decide(
       List<Delivery> event, Effect.Offer offer, Optional<Receipt> receipt) {
     return queues
-        .ahead(event.get(0)) // the first parked event of its stream, if it must wait behind that
+        .ahead(event.get(0)) // the parked event that it must wait behind, if any
         .thenCompose(ahead -> withReason(ahead, offer.orders().selection()))
         .thenApply(ahead -> rule(event).atArrival(event.get(0), ahead))
         .thenCompose(decision -> carryOut(decision, event, offer, receipt));
@@ -281,7 +287,9 @@ final class EventSteps {
             .thenApply(reason -> Optional.of(new WaitRule.First(ahead.get(), reason)));
   }
 
-  /** An owner that was replaced must not remove a row of its successor. */
+  /**
+   * Removes rows of parked events, unless this instance has been replaced by another owner.
+   */
   private CompletionStage<Void> removeAsOwner(List<ParkedEvent> found) {
     return local
         .store()
@@ -323,7 +331,9 @@ final class EventSteps {
         : handle(event, offer, receipt);
   }
 
-  /** A transaction that was given up may still commit, and a replay would then repeat its event. */
+  /**
+   * Parks an event at an operator's request, unless an abandoned transaction may still commit it. A replay would then apply it twice.
+   */
   private InstanceInput skip(List<Delivery> event, InstanceInput.Refused failure, int attempts) {
     if (local.progress().mayPassParkedLate() && !failure.isTheirFault()) {
       return refused(
@@ -397,7 +407,9 @@ final class EventSteps {
         .allMatch(part -> part.subject() != null && !ErasureHandling.isInClear(part));
   }
 
-  /** A redacted event may still be split, and a handler of single events is offered one part. */
+  /**
+   * The reread parts that replace the offered ones. A one-by-one handler gets only its current part.
+   */
   private List<FeedEvent> offeredParts(List<FeedEvent> fromFeed, List<FeedEvent> stored) {
     int offered = fromFeed.get(0).event().part();
     boolean isOneByOne = local.handling().maxEvents() == EventHandling.ONE_BY_ONE;
@@ -419,7 +431,7 @@ final class EventSteps {
           ? resultOf(commit, Backlog.firstEvents(events, 1), offer)
           : new InstanceInput.Passed(handled, /* isParked= */ false);
     }
-    // While the node stops, the handler may lack something that has stopped already.
+    // While the node stops, a failure may be due to a dependency that has stopped. Do not park.
     if (Backlog.isSingle(events) && !local.isNodeStopping()) {
       var next = rule(events).afterFailure(refused.blame(), offer.attempts() + 1, refused.error());
       if (next instanceof WaitRule.Park park) {
@@ -430,7 +442,9 @@ final class EventSteps {
     return new InstanceInput.Refused(events, isTheirFault, refused.error());
   }
 
-  /** Parks an event and moves on, unless another build has taken over, which might handle it. */
+  /**
+   * Parks an event and moves on, unless a newer deployment has taken over, which might handle it.
+   */
   CompletionStage<InstanceInput> park(Effect.Park step) {
     List<Delivery> event = step.parking().event();
     Optional<ParkedEvent> newRow = step.parking().row();
@@ -470,7 +484,9 @@ final class EventSteps {
             });
   }
 
-  /** Moves on to a later offset without an event. */
+  /**
+   * Advances the stored offset over a stretch of the feed without events.
+   */
   CompletionStage<InstanceInput> moveOn(FeedOffset later) {
     return session
         .handle(List.of(), later)

@@ -18,23 +18,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of one instance in a change of the number of instances. It handles no event meanwhile.
- *
+ * Carries out one instance's share of rescaling a subscription, that is, changing its number of instances. Each old instance has its own offset, and these must be redistributed without losing an event. No events are handled meanwhile.
  * <ol>
- *   <li>Each instance <em>freezes</em> its offset, so that no late transaction can change it, and
- *       reports it in the state {@link Progress#HANDED_OVER}.
- *   <li>Instance 0 waits for all these offsets, and divides them among the new instances.
- *   <li>Instance 0 begins the next generation, with the new number.
+ * <li>Each instance freezes its offset, so that no delayed transaction can change it, and stores it with the state {@link Progress#HANDED_OVER}.
+ * <li>Instance 0 waits for all these offsets, and divides them among the new instances.
+ * <li>Instance 0 stores the new number, which begins the subscription's next <em>generation</em>.
  * </ol>
  *
- * <p>Unless the handler's store refuses the new number, the change cannot be undone. Each step can
- * be retried, so after a crash the next owner of the instance continues. No new instance begins
- * before all old ones have ended.
+ * <p>Unless the handler's database refuses the new number, the change cannot be undone. Each step can be retried, so after a crash the next owner of the instance continues. No new instance begins before all old ones have ended.
  */
 record Handover(LocalSubscription local, int instance, UUID owner) {
   private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
 
-  /** Goes on until it must wait. In this class, {@code old} is the generation that ends. */
+  /**
+   * Proceeds until it must wait. In this class, {@code old} is the definition before the change.
+   */
   CompletionStage<InstanceInput> next(Subscription old, FeedOffset reported) {
     return local.read().thenCompose(now -> now.isHandoverOf(old) ? goOn(now, reported) : end());
   }

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * An input of the {@link InstanceMachine}: news from outside, or an {@link Effect}'s result. An
- * event is a list of deliveries, because an upcaster may split it into parts.
+ * An input of {@link InstanceMachine}, the state machine of one worker of a durable subscription: an outside event, a timer, or the result of an {@link Effect}.
+ *
+ * <p>An upcaster may split a stored event into parts, so one event is a list of deliveries. A <em>report</em> is the instance's stored checkpoint and status.
  */
 sealed interface InstanceInput {
   enum Signal implements InstanceInput {
@@ -25,21 +26,31 @@ sealed interface InstanceInput {
     RESTED,
     /** The time until the next report is over. */
     REPORT_DUE,
-    /** The instance's last report relies on a {@link Pulse} that has ended. A new one is due. */
+    /**
+     * The node's shared heartbeat, on which the idle instance relies, has ended. A report is due.
+     */
     PULSE_ENDED,
     /** Another owner has taken the instance's row. This run ends. */
     SUPERSEDED,
     /** An inspection has found everything in order. */
     INSPECTED,
-    /** Stored progress or build has changed, or a subject was erased. The feed is opened again. */
+    /**
+     * The stored progress or the deployed build has changed, or a subject was erased. Reopen the feed.
+     */
     DISPLACED,
-    /** The handover waits for other instances. */
+    /**
+     * The change of the number of instances waits for other instances.
+     */
     STILL_HANDING_OVER,
-    /** The handover is complete, or was withdrawn. */
+    /**
+     * That change is complete, or was withdrawn.
+     */
     HANDED_OVER
   }
 
-  /** The node has read the subscription's row. Orders are that row, and what it asks of a build. */
+  /**
+   * The node has reread the subscription's stored definition.
+   */
   record Defined(Orders orders) implements InstanceInput {}
 
   /** The instance owns its row now, and has found the last report of earlier owners in it. */
@@ -54,22 +65,27 @@ sealed interface InstanceInput {
   record Delivered(List<Delivery> deliveries) implements InstanceInput {}
 
   /**
-   * The feed is open, but held up.
-   *
-   * @param interval the delay before it tries again, and repeats a cause that lasts
+   * The feed is open, but blocked.
+   * @param interval the delay before it tries again, and reports the cause again if that persists
    */
   record FeedWaits(String cause, Duration interval) implements InstanceInput {}
 
-  /** The reading has ended: with an error, or because the build or the selection has changed. */
+  /**
+   * Reading the feed has ended: with an error, or because a new deployment selects other events.
+   */
   record FeedEnded(Optional<String> error) implements InstanceInput {}
 
   /** The first events of the backlog were handled, or the first one was parked. */
   record Passed(List<Delivery> events, boolean isParked) implements InstanceInput {}
 
-  /** The backlog's first event is to be parked. {@code row} is empty if one is stored already. */
+  /**
+   * The backlog's first event must be parked for a later replay. {@code row} is empty if it is already.
+   */
   record MustPark(List<Delivery> event, Optional<ParkedEvent> row) implements InstanceInput {}
 
-  /** The backlog's first events have failed. Only their own fault counts towards parking them. */
+  /**
+   * The backlog's first events have failed. This counts towards parking them only if they caused it.
+   */
   record Refused(List<Delivery> events, boolean isTheirFault, String error)
       implements InstanceInput {}
 
@@ -82,7 +98,9 @@ sealed interface InstanceInput {
 
   record MovedOn(FeedOffset offset) implements InstanceInput {} // It has skipped such a gap.
 
-  /** A report is stored. If it names a pulse, the beats of that pulse keep it fresh. */
+  /**
+   * A report is stored. If it names the node's shared heartbeat, that keeps it fresh from now on.
+   */
   record Reported(Effect.Report report, Optional<UUID> pulse, Duration writeTime)
       implements InstanceInput {}
 

@@ -35,29 +35,20 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of an instance: a pure function from its state and an input to the next state and its
- * effects.
+ * The state machine of one instance of a durable subscription. An <em>instance</em> is a worker that feeds one share of the streams to the application's handler. This class is a pure function from a state and an input to the next state and a list of effects, which {@link InstanceRunner} carries out. So a simulation can test every interleaving.
  *
- * <p>An instance has one step in flight at a time, so there is never a second call of the handler.
- * An input only changes the state. Then, if no step is in flight, {@link Turn#proceed} picks the
- * next one. So a pause, a reset, a handover, another build and a stop all wait for the step in
- * flight, and none of them can meet half of it.
- *
- * <p>The {@link InstanceRunner} carries the steps out. They come in this order:
- *
+ * <p>An instance has one step in flight at a time, so the handler is never called twice at once. An input only changes the state. Then, if no step is in flight, {@link Update#proceed} picks the next one. So a pause, a reset, a new deployment or a stop never interrupts a step. The steps come in this order:
  * <ol>
- *   <li>{@code Take} the instance's row from its former owner, and {@code Open} the stored offset.
- *   <li>{@code Offer} events to the handler, or {@code Park} them. At each poll, {@code Inspect}
- *       the store. After an unknown outcome or new {@link Orders}, such as a reset, open it again.
- *   <li>Store a last report. If the number of instances changes, {@code HandOver} the offset.
+ * <li>{@code Take} the instance's row in Cassandra from its previous owner, and {@code Open} the stored offset.
+ * <li>{@code Offer} events to the handler, or {@code Park} them, which stores them for a later replay. At each poll, {@code Inspect} the stored progress for outside changes. After an unknown outcome or a new {@link Orders}, such as a reset, {@code Open} again.
+ * <li>Store a last <em>report</em>, which is a checkpoint with a status. If the number of instances changes, {@code HandOver} the offset to the new ones.
  * </ol>
  *
- * <p>Whenever a reset or restore may have undone events, the effect {@code Doubt} makes {@code
- * awaitHandled} wait. {@code Begin} ends that, once the instance knows its offset again.
- *
- * @param instances the number of instances, which decides the slices of this one
+ * <p>Whenever a reset or restore may have undone events, the effect {@code SuspendAnswers} makes callers of {@code awaitHandled} wait. {@code ResumeAnswers} follows once the instance knows its offset again.
+ * @param number the index of this instance
+ * @param instances the number of instances, which determines this one's share of the streams
  * @param maxEvents the most events of a batch, or {@link EventHandling#ONE_BY_ONE}
- * @param storesOffsets see {@link ProgressStore#storesOffsets}
+ * @param storesOffsets whether the handler stores the offset in its own transactions
  */
 record InstanceMachine(
     SubscriptionSettings settings,
@@ -65,10 +56,14 @@ record InstanceMachine(
     int instances,
     int maxEvents,
     boolean storesOffsets) {
-  /** The status names a step that takes more than this many heartbeat intervals. */
+  /**
+   * The status reports a step as hanging after this many heartbeat intervals.
+   */
   private static final int OVERDUE_HEARTBEATS = 6;
 
-  /** A feed that has been open for this many heartbeat intervals can certainly be read. */
+  /**
+   * A feed that has been open without trouble for this many heartbeat intervals counts as healthy.
+   */
   private static final int STEADY_HEARTBEATS = 2;
 
   /** A batch that was halved after a failure grows by a sixteenth with each success. */
@@ -109,7 +104,9 @@ record InstanceMachine(
         : new Turn(this, state, now).apply(input);
   }
 
-  /** A mutable copy of the {@link InstanceState} for one input. */
+  /**
+   * Processes one input, on a mutable copy of the {@link InstanceState}.
+   */
   private static final class Turn {
     private final InstanceMachine machine;
     private final SubscriptionSettings settings;
@@ -120,12 +117,12 @@ record InstanceMachine(
     private ReportSchedule reports;
     private InstanceProgress progress;
     private @Nullable Orders latestOrders; // Null until the instance's row is taken.
-    private @Nullable Orders activeOrders; // They catch up with the latest between two steps.
+    private @Nullable Orders activeOrders; // Catches up between two steps.
     private boolean isStopping;
     private boolean isInspectionDue;
     private int batchSize;
     private Instant movedAt; // When the offset last moved, or a later one was sought.
-    private Optional<String> retryStatus; // Describes an event that is set aside.
+    private Optional<String> retryStatus; // Describes a failed event that is still retried.
 
     Turn(InstanceMachine machine, InstanceState state, Instant now) {
       this.machine = machine;
@@ -206,13 +203,11 @@ record InstanceMachine(
         case RESTED ->
             phase = phase instanceof Resting || phase instanceof HandingOver ? new Idle() : phase;
         case REPORT_DUE -> {} // apply() passes it to the schedule.
-        // The shared heartbeat no longer keeps the report fresh, so a new report is due.
         case PULSE_ENDED ->
             reports = reports.mode() == ReportSchedule.Mode.PULSE ? ReportSchedule.FIRST : reports;
         case SUPERSEDED -> end(/* isReplaced= */ false); // Another owner has taken the row.
-        // The remaining signals are results of the step in flight.
         case INSPECTED -> inspected();
-        case DISPLACED -> reopen(); // The stored progress, the build or a key has changed.
+        case DISPLACED -> reopen(); // Stored progress, the build or a key has changed.
         case STILL_HANDING_OVER -> {
           phase = new HandingOver();
           effects.add(new Effect.Wake(Signal.RESTED, settings.pollInterval()));
@@ -222,13 +217,11 @@ record InstanceMachine(
     }
 
     /**
-     * With no event to pass, no success clears an old failure from the status. So it is cleared
-     * here: when an {@link #obstacle} replaces it, or when the feed is <em>steady</em>, which means
-     * that it would have failed again by now.
+     * Ends an inspection. Without events, no success would ever clear an old failure from the status. So it is cleared here, when an {@link #obstacle} replaces it, or when the feed has been open for so long that it would have failed again by now.
      */
     private void inspected() {
       phase = new Idle();
-      isInspectionDue = false; // Otherwise slow inspections would leave no turn to events.
+      isInspectionDue = false; // Otherwise slow inspections could starve the events.
       boolean mayFailAgain = reading instanceof Following open && now.isBefore(open.steadyAt());
       if (!mayFailAgain && reading instanceof Following open) {
         reading = new Following(open.backlog(), open.steadyAt(), /* obstacle= */ Optional.empty());
@@ -239,7 +232,9 @@ record InstanceMachine(
       }
     }
 
-    /** Only records the cause. The next inspection shows it, which limits reports to one a poll. */
+    /**
+     * Records why the feed waits. The next inspection shows it, so there is at most one report per poll.
+     */
     private void heldUp(InstanceInput.FeedWaits waits) {
       if (reading instanceof Following following) {
         Instant steadyAt = newSteadyAt().plus(waits.interval());
@@ -247,7 +242,9 @@ record InstanceMachine(
       }
     }
 
-    /** The instance's own failure, or its call that hangs, goes first in the status. */
+    /**
+     * Shows a retried event in the status, unless the instance has a failure or a hanging call to show.
+     */
     private void recordRetried(Optional<String> event) {
       boolean isOverdue = phase instanceof Busy busy && busy.overdueAt().equals(ALREADY_OVERDUE);
       if (!event.equals(retryStatus) && !isOverdue) {
@@ -262,14 +259,18 @@ record InstanceMachine(
       return now.plus(settings.heartbeatInterval().multipliedBy(STEADY_HEARTBEATS));
     }
 
-    /** Trouble that is no failure of a step: the feed waits, or an event is set aside. */
+    /**
+     * Trouble other than a failed step: the feed is blocked, or an event is retried in the background.
+     */
     private Optional<String> obstacle() {
       return reading instanceof Following following
           ? following.obstacle().or(() -> retryStatus)
           : Optional.empty();
     }
 
-    /** An obstacle stays in the status: the feed may be held up in one log, and deliver others. */
+    /**
+     * Clears a step's failure. An obstacle stays: the feed may deliver some streams and block others.
+     */
     private InstanceProgress withoutOwnFailure(InstanceProgress reached) {
       return obstacle().isPresent()
           ? reached.retrying(0, obstacle().get())
@@ -277,7 +278,7 @@ record InstanceMachine(
     }
 
     private void ordersRead(Orders orders) {
-      if (latestOrders != null) { // The first orders come with the result of Take.
+      if (latestOrders != null) { // The first one comes with the result of Take.
         if (!orders.generation().equals(latestOrders.generation())) {
           effects.add(new Effect.Doubt());
         }
@@ -288,7 +289,7 @@ record InstanceMachine(
     private void polled() {
       isInspectionDue = true;
       showOverdueStep();
-      // An idle instance moves its offset on, or all logs since its last event must be kept.
+      // An idle instance must still advance its offset, or retention could delete no logs.
       boolean isLongIdle = awaitsEvents() && !now.isBefore(movedAt.plus(settings.idleTime()));
       if (activeOrders != null && isLongIdle) {
         movedAt = now;
@@ -400,13 +401,15 @@ record InstanceMachine(
       } else {
         shrink(events);
       }
-      // A batch with a bad event needs no backoff: its events are now offered one by one.
+      // A batch with a bad event is retried at once, one event at a time.
       if (!refused.isTheirFault() || Backlog.isSingle(events)) {
         fail("go on", Backlog.describe(events) + ": " + refused.error());
       }
     }
 
-    /** A batch may be too large for a timeout, so a healthy handler gets a smaller one. */
+    /**
+     * Halves the batch size, because the batch may have been too large for a timeout.
+     */
     private void shrink(List<Delivery> events) {
       if (!Backlog.isSingle(events)) {
         batchSize = Math.max(1, Math.min(batchSize, events.size()) / 2);
@@ -420,7 +423,9 @@ record InstanceMachine(
       }
     }
 
-    /** The status shows the failure until events pass, or a steady feed has none. */
+    /**
+     * Backs off. The status shows the failure until an event succeeds, or the idle feed is healthy.
+     */
     private void fail(String operation, String error) {
       progress = progress.retrying(progress.attempts() + 1, error);
       effects.add(new Effect.Warn(operation, error));
@@ -468,7 +473,9 @@ record InstanceMachine(
       return isPaused ? State.PAUSED : State.RUNNING;
     }
 
-    /** Picks the next step. Earlier cases go first. */
+    /**
+     * Picks the next step. Earlier cases have priority.
+     */
     private void proceed() {
       if (phase instanceof Busy || phase instanceof Ended) {
         return;
@@ -486,7 +493,9 @@ record InstanceMachine(
       }
     }
 
-    /** There is no way back from the last report. */
+    /**
+     * Whether the instance has begun to store its last report, after which it cannot continue.
+     */
     private boolean isLeaving() {
       return progress.state() == State.STOPPED;
     }
@@ -496,7 +505,9 @@ record InstanceMachine(
           || orders.definition().instances() != machine.instances;
     }
 
-    /** Runs after each input until the end. First stores a last report, without a retry. */
+    /**
+     * Stores the last report, without a retry, and then ends. Runs after each input until then.
+     */
     private void leave() {
       closeFeed();
       if (!isLeaving()) {
@@ -510,7 +521,9 @@ record InstanceMachine(
       }
     }
 
-    /** Hands over only while the definition asks to leave this number of instances. */
+    /**
+     * Hands the offset over if the number of instances is being changed; otherwise just ends.
+     */
     private void endOrHandOver() {
       Subscription old = latestOrders == null ? null : latestOrders.definition();
       if (isStopping || old == null || !old.isRescaling() || old.instances() != machine.instances) {
@@ -537,7 +550,7 @@ record InstanceMachine(
       assert progress.generation().equals(orders.generation())
           : WHOLE_FEED.violated("no offset outlasts a reset", progress.offset());
       if (!orders.isOurs()) {
-        return; // Another build has the subscription, so the node will stop this instance.
+        return; // Another build now runs the subscription. The node will stop this instance.
       }
       if (reading instanceof Broken broken) {
         closeFeed();
@@ -553,7 +566,7 @@ record InstanceMachine(
         begin(new Effect.Inspect(orders, progress.offset()));
       } else if (reading instanceof Following following
           && !following.backlog().isEmpty()
-          && !reports.isFull(progress, settings)) { // Full: a report must be stored first.
+          && !reports.isFull(progress, settings)) { // A checkpoint must be stored first.
         begin(parkOrOffer(following.backlog(), orders));
       }
     }

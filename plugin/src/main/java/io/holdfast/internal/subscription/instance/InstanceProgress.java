@@ -14,18 +14,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an instance of a subscription has come, and how it fares. Immutable.
+ * The in-memory offset and status of one instance of a subscription. Immutable.
  *
- * <p>The {@link InstanceMachine} changes this value in memory after each step. The {@link
- * ReportSchedule} compares it with the last value that was stored, and so decides when the instance
- * reports again. For example, if {@code events} is 130 here and 100 in the last report, a crash
- * would repeat 30 events.
- *
- * @param generation changes with each reset or handover; the offset belongs to this one
- * @param offset the place from which a restart could continue
- * @param events counts the events that only a report protects from being repeated. It stays 0 if
- *     the handler stores the offset in its own transactions
- * @param handlingTime the time that the steps for these events have taken
+ * <p>The {@link InstanceMachine} updates it after each step. The {@link ReportSchedule} compares it with the last stored value to decide when the next checkpoint, or <em>report</em>, is due. For example, if {@code events} is 130 here and 100 in the last report, a crash would redeliver 30 events.
+ * @param generation an id that changes with each reset and each new number of instances. The offset is valid only within it
+ * @param offset the offset from which a restart could continue
+ * @param events counts the events that a crash would redeliver unless they are reported. It stays 0 if the handler stores the offset in its own transactions
+ * @param handlingTime the time that handling these events has taken
  * @param state the state to report
  * @param attempts the consecutive failures, of any steps
  * @param error the last failure, or why the instance waits
@@ -88,9 +83,8 @@ record InstanceProgress(
   }
 
   /**
-   * The report. Its row has no column for "idle", so a special number of attempts says that.
-   *
-   * @param pulse the node's sign of life, which then stands in for this instance's heartbeats
+   * Converts this to a stored report. A special number of attempts stands for "idle".
+   * @param pulse the node's shared heartbeat, which then replaces this instance's own
    * @param warning is stored if there is no error
    */
   Progress toStored(Instant now, boolean isIdle, Optional<UUID> pulse, Optional<String> warning) {

@@ -38,12 +38,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an {@link InstanceMachine}: carries out its effects, and passes their results back. It
- * decides nothing. Use it on its event loop only. {@link Orders} are the subscription's definition
- * as {@code local}, which this node's instances share, has last read it.
+ * Runs one instance of a durable subscription, a worker that feeds one share of the streams to the handler. {@link InstanceMachine} makes all decisions. This class carries out its effects, such as reading the feed, calling the handler, storing checkpoints and setting timers, and feeds the results back as inputs. Use it only on its event loop.
  *
- * <p>An idle instance puts the id of the node's pulse into its row. Each beat of that pulse then
- * renews the report, without a write of the row.
+ * <p>Each instance regularly writes a <em>report</em>, its checkpoint and status, to its row, which also shows that it is alive. To save writes, the idle instances of a node share one heartbeat row, the <em>pulse</em>. An idle instance stores the pulse's id in its row, and counts as alive while that pulse beats.
  */
 public final class InstanceRunner implements InstanceControl {
   private final LocalSubscription local;
@@ -62,12 +59,14 @@ public final class InstanceRunner implements InstanceControl {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   private volatile InstanceState state;
-  private Optional<String> warning = Optional.empty(); // For the reports, where the tool reads it.
+  private Optional<String> warning = Optional.empty(); // Stored in reports, for the command-line tool.
   private @Nullable FeedRun feed;
   private boolean isClosed;
-  private volatile @Nullable UUID pulseInRow; // The id that the instance's row may have.
+  private volatile @Nullable UUID pulseInRow; // The pulse that the instance's row may name.
 
-  /** One reading of the feed. */
+  /**
+   * One subscription to the feed, from opening to cancelling.
+   */
   private final class FeedRun implements FeedReader.Follower {
     Runnable cancel = () -> {};
     CompletableFuture<Void> demand = new CompletableFuture<>(); // Completed to get more events.
@@ -106,7 +105,7 @@ public final class InstanceRunner implements InstanceControl {
 
   /**
    * Starts an instance.
-   *
+   * @param local what this node's instances of the subscription share
    * @param replay gets the parked events that are due for another attempt
    * @param onEnd gets true if the number of instances has changed, and another runner should follow
    */
@@ -196,13 +195,15 @@ public final class InstanceRunner implements InstanceControl {
       closed.complete(null);
       unfollow();
       timers.values().forEach(EventLoop.Timer::cancel);
-      questions.doubt(); // Withholds all answers.
+      questions.doubt(); // Callers of awaitHandled get no more answers.
       watch.close();
       endPulse();
     }
   }
 
-  /** Makes the node change its pulse's id, so that the row no longer looks alive. */
+  /**
+   * Makes the node switch to a new pulse, so that this instance's row no longer looks alive.
+   */
   private void endPulse() {
     UUID named = pulseInRow;
     if (named != null) {
@@ -211,20 +212,19 @@ public final class InstanceRunner implements InstanceControl {
   }
 
   /**
-   * Replies when the events are handled. If they are of another generation, the caller may know of
-   * a reset, so the definition is read again first. A caller that gets no reply asks again.
+   * Serves {@code awaitHandled}: replies when the events are handled. If the caller may have seen a reset that this node has not, the definition is read again first. A caller that gets no reply asks again.
    */
   public void ask(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
     if (InstanceSlices.instanceOf(events.streamId(), machine.instances()) != number) {
       return; // The caller and this instance disagree about the number of instances.
     }
-    Orders known = state.wanted(); // the latest orders; null until the instance's row is taken
+    Orders known = state.wanted(); // null until the instance's row is taken
     if (known == null || events.mayBeIn(known.generation())) {
       questions.ask(events, waitTime, reply);
       return;
     }
     loop.whenComplete(
-        local.read(), // Refreshes the definition that Orders.of uses.
+        local.read(), // Refreshes the cached definition.
         (read, failure) -> {
           if (failure == null) {
             accept(new InstanceInput.Defined(orders()));
@@ -233,7 +233,9 @@ public final class InstanceRunner implements InstanceControl {
         });
   }
 
-  /** A pause waits for a retry in flight, as for a step: a paused instance handles no event. */
+  /**
+   * The latest desired state. A pause is delayed while a retry is in flight, because a paused instance must not be handling an event.
+   */
   private Orders orders() {
     Orders latest = Orders.of(local);
     Orders known = state.wanted();
@@ -306,9 +308,9 @@ public final class InstanceRunner implements InstanceControl {
     } else if (effect instanceof Effect.Seek seek) {
       seek(seek);
     } else if (effect instanceof Effect.Doubt) {
-      questions.doubt(); // Withholds all answers: a reset or restore may have undone events.
+      questions.doubt(); // A reset or restore may have undone events.
     } else if (effect instanceof Effect.Begin) {
-      questions.begin(); // The instance knows its place again, so the answers go on.
+      questions.begin(); // The instance knows its offset again.
     } else if (effect instanceof Effect.Warn warning) {
       watch.warnOfRetry(warning.operation(), warning.error(), loop.now());
     } else {
@@ -336,7 +338,7 @@ public final class InstanceRunner implements InstanceControl {
     } else if (step instanceof Effect.HandOver handOver) {
       return handover.next(handOver.old(), handOver.reported());
     }
-    // Only Take is left. It shuts former owners out of the row, and returns their last report.
+    // Only Take is left. It locks previous owners out of the row, and returns their last report.
     var lastReport = local.store().take(local.name(), number, owner);
     return lastReport.thenCompose(
         last -> local.read().thenApply(read -> new InstanceInput.Taken(Orders.of(local), last)));
@@ -396,7 +398,7 @@ public final class InstanceRunner implements InstanceControl {
   }
 
   private void beat(Effect.Beat beat) {
-    if (!local.node().pulse().beat(beat.pulse())) { // The node has changed its pulse's id.
+    if (!local.node().pulse().beat(beat.pulse())) { // The node has switched to a new pulse.
       loop.execute(() -> accept(Signal.PULSE_ENDED));
     } else if (beat.checksOwner()) {
       loop.whenComplete(
@@ -411,8 +413,7 @@ public final class InstanceRunner implements InstanceControl {
   }
 
   /**
-   * Looks whether an idle instance can move to the feed's end, so that old logs can be deleted. It
-   * finds the end first, and then checks that no event is ahead. The reverse order could skip one.
+   * Checks whether an idle instance can skip to the feed's end, so that old logs can be deleted. It finds the end first, and then checks that no event is ahead. The reverse order could skip one.
    */
   private void seek(Effect.Seek seek) {
     CompletionStage<FeedOffset> feedEnd = local.events().findOffset(FeedOffset.now());

@@ -7,15 +7,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the {@link InstanceMachine} remembers between two inputs. The {@link Phase} and the
- * {@link Reading} change separately: the feed may break while the handler is busy. Immutable.
- *
- * @param checkpoint when the instance stores its next report
- * @param wanted the latest orders (the stored definition); null until the instance's row is taken
- * @param followed the orders that it acts on. They catch up with {@code wanted} between two steps
+ * The state of one worker (instance) of a durable subscription, between two inputs of its {@link InstanceMachine}. It has two independent dimensions, because the feed may break while the handler is busy: the {@link Phase} is the current activity, and the {@link Reading} is the state of the feed. Immutable.
+ * @param checkpoint when the instance stores its next checkpoint
+ * @param wanted the latest desired state; null until the instance owns its row
+ * @param followed the desired state that it acts on, which catches up with {@code wanted} between two steps
  * @param maxEvents the most events of the next batch
- * @param movedAt when the offset last moved, or the instance last tried to move it on
- * @param retried the status text about an event that is set aside, and is still being retried
+ * @param movedAt when the offset last moved, or the instance last tried to advance it
+ * @param retried the status text about a failed event that is retried in the background
  */
 record InstanceState(
     Phase phase,
@@ -32,7 +30,9 @@ record InstanceState(
   /** The present activity. */
   sealed interface Phase {}
 
-  /** Nothing is to be done: no event has come, or the instance is paused, or its report is due. */
+  /**
+   * Nothing to do: no event has come, or the instance is paused, or it waits for a checkpoint.
+   */
   record Idle() implements Phase {}
 
   /** A step is in flight. From {@code overdueAt} on, the status says that it hangs. */
@@ -41,10 +41,14 @@ record InstanceState(
   /** The backoff after a failure. */
   record Resting() implements Phase {}
 
-  /** The last report is being stored. */
+  /**
+   * The last checkpoint is being stored.
+   */
   record Leaving() implements Phase {}
 
-  /** The instance waits for the next part of the handover. */
+  /**
+   * The number of instances is changing, and this one waits for the others.
+   */
   record HandingOver() implements Phase {}
 
   record Ended() implements Phase {}
@@ -73,7 +77,9 @@ record InstanceState(
   /** The feed has ended. A backoff follows when the step in flight has completed. */
   record Broken(Optional<String> error) implements Reading {}
 
-  /** Whether the instance knows its offset, and has no event to pass. */
+  /**
+   * Whether the instance knows its offset, and has no event to handle.
+   */
   boolean isWaiting() {
     return reading instanceof Placed
         || (reading instanceof Following following && following.backlog().isEmpty());

@@ -7,9 +7,8 @@ import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.UUID;
 
 /**
- * Tells an instance what to do: the subscription's row, and its meaning for this node's build.
- *
- * @param isOurs whether this build may run the subscription: the row names it, or names none
+ * The desired state of a subscription's instance: the subscription's stored definition, which operators change by pausing, resetting or rescaling, and what that means for this node. During a rolling deployment, nodes run different <em>builds</em> (versions) of the application, and only one build may run the subscription. Immutable.
+ * @param isOurs whether this node's build may run it: the definition names this build, or none
  * @param selection which events this build handles, skips, or leaves to a newer build
  */
 record Orders(Subscription definition, boolean isOurs, Selection selection) {
@@ -18,7 +17,9 @@ record Orders(Subscription definition, boolean isOurs, Selection selection) {
     return new Orders(now, local.build().countsIn(now), local.selection(now));
   }
 
-  /** These orders, without any pause or resume since the earlier ones. */
+  /**
+   * This state, but ignoring any pause or resume since the earlier one.
+   */
   Orders pausedAs(Orders earlier) {
     Subscription row =
         new Subscription(
@@ -38,7 +39,9 @@ record Orders(Subscription definition, boolean isOurs, Selection selection) {
     return definition.generation();
   }
 
-  /** Whether an instance does the same under both. Each pause or resume changes the stamp. */
+  /**
+   * Whether an instance behaves the same under both. Each pause or resume changes the stamp.
+   */
   boolean areLike(Orders other) {
     return generation().equals(other.generation())
         && definition.paused() == other.definition.paused()

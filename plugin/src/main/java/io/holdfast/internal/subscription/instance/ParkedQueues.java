@@ -23,22 +23,21 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The parked events of one instance, as a queue for each stream. Only the instance adds events, and
- * anybody may remove them. So a queue has all versions that may be parked, and the rows are read
- * before a decision depends on one. The instance uses it in one step at a time.
+ * An in-memory view of the events that one instance of a subscription has <em>parked</em>, that is, stored in Cassandra for a later replay. It keeps a queue of versions per stream, so that the instance can tell without a read that an event has no parked predecessor. The instance uses it in one step at a time.
  *
- * <p>For example, the queue of a stream has 5 and 6, and an operator replays both on another node.
- * When 7 arrives, {@link #concern} says from memory that it may have to wait. So {@link EventSteps}
- * calls {@link #ahead}, which finds no rows and empties the queue, and the handler gets 7.
+ * <p>Only the instance parks events, but anybody may remove them. So a queue is a superset of what is stored, and the rows are read before a decision depends on one. For example, a stream's queue has 5 and 6, and an operator replays both on another node. When 7 arrives, {@link #mayAffect} says that it may have to wait. {@link #ahead} then finds no rows and empties the queue, and the handler gets 7.
  *
- * <p>The instance calls {@link #look} at each poll, but only some looks list all rows again. If too
- * many tombstones make that listing fail, the queues are unknown: any event may then be parked.
+ * <p>The instance calls {@link #refresh} at each poll, but only some calls list all rows again. If too many tombstones make that listing fail, the queues are unknown, and any event may be parked.
  */
 final class ParkedQueues {
-  /** A long listing is costly, so one look is skipped for every 200 parked events. */
+  /**
+   * A long listing is costly, so one refresh is skipped for every 200 parked events.
+   */
   private static final int EVENTS_PER_SKIP = 200;
 
-  /** Further looks to skip without {@link #keepsOrder}: no event then waits behind a parked one. */
+  /**
+   * Further refreshes to skip without {@link #keepsOrder}, when no event waits behind a parked one.
+   */
   private static final int UNORDERED_LOOKS = 10;
 
   /** A listing that fails on tombstones keeps failing until Cassandra has compacted them. */
@@ -68,12 +67,16 @@ final class ParkedQueues {
     this.keepsOrder = keepsOrder;
   }
 
-  /** The number of rows, without streams that are retried. Can be called at any time. */
+  /**
+   * The number of parked events, without streams that are still retried. Thread-safe.
+   */
   int parkedCount() {
     return parkedCount;
   }
 
-  /** Can be called at any time. */
+  /**
+   * The failed events that are still retried, one per stream. Thread-safe.
+   */
   List<ParkedEvent> retriedRows() {
     return retriedRows;
   }
@@ -84,7 +87,9 @@ final class ParkedQueues {
     parkedCount = Math.max(0, rowCount.orElse(0) - inRetriedStreams);
   }
 
-  /** The rows of all other events, which decide whether there is room to park this one. */
+  /**
+   * How many other events are parked, which decides whether this one may be; empty if unknown.
+   */
   OptionalInt countBeside(Delivery event) {
     boolean isCounted = rowCount.isPresent() && mayBeParked(event);
     return isCounted ? OptionalInt.of(rowCount.getAsInt() - 1) : rowCount;
@@ -138,7 +143,9 @@ final class ParkedQueues {
     }
   }
 
-  /** Idempotent. */
+  /**
+   * Parks an event. Idempotent.
+   */
   CompletionStage<Void> add(ParkedEvent row) {
     remember(row);
     if (addedIds.add(row.generation()) && rowCount.isPresent()) {
@@ -148,7 +155,9 @@ final class ParkedQueues {
     return rows.park(row);
   }
 
-  /** If so, the feed has only repeated the row's event, which stays parked. */
+  /**
+   * Whether this instance has parked the row since it opened the feed.
+   */
   boolean hasAdded(ParkedEvent row) {
     return addedIds.contains(row.generation());
   }

@@ -24,12 +24,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The progress of a handler without transactions: the offsets and erasure cursors that the
- * instances report. Nothing else is stored, so {@code open}, {@code park} and a handover's {@code
- * freeze} do nothing. A call with a {@link Turn} waits for its instance's earlier calls, but not
- * for the return of one that was given up ({@code awaitsReturn}).
+ * Tracks a subscription's progress for a handler without transactions, which gets each event at least once. The only stored progress is the checkpoint that each instance reports to Cassandra. So this {@link ProgressStore} mostly just calls the handler, and {@code open}, {@code park} and {@code freeze} have nothing to store.
  *
- * @param late present if the handler follows erasures; erases data that a call has written too late
+ * <p>The calls of one instance run one after the other, but do not wait for a call that has timed out.
+ * @param late present if the handler follows erasures of personal data. It repeats an erasure if a slow call may have written the data afterwards
  */
 record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
     implements ProgressStore {
@@ -82,7 +80,7 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
 
       @Override
       public Optional<Cursor> erased() {
-        return Optional.empty(); // No stored offset names the cursor; only the reports have it.
+        return Optional.empty(); // Only the reports store which erasures are handled.
       }
 
       @Override
@@ -92,7 +90,9 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
     };
   }
 
-  /** Takes no turn, so that a call of the handler can wait for a replay without a deadlock. */
+  /**
+   * Bypasses the instance's queue, so that a handler can wait for a replay without a deadlock.
+   */
   @Override
   public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
     return callHandler(Turn.NONE, parts);

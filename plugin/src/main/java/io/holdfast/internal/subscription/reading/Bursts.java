@@ -16,10 +16,9 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects elements until the next group is requested. Unlike {@code batchWeighted}, it does not
- * emit the first element of a burst alone: a group waits for a message from another thread, which
- * the stream handles after the elements that it has at hand. There is no timer, and the timing
- * affects only the size of groups. A failure follows the elements before it.
+ * A stream stage that collects elements into groups of a limited weight while downstream is busy. A failure is passed on only after the elements before it.
+ *
+ * <p>Pekko's {@code batchWeighted} would emit the first element of a burst alone. This stage first sends itself a message through an executor, and the stream handles that only after the elements that it already has. So the whole burst becomes one group without a timer. The timing affects only the size of groups.
  */
 final class Bursts<T> extends GraphStage<FlowShape<T, List<T>>> {
   private final Inlet<T> in = Inlet.create("Bursts.in");
@@ -30,7 +29,7 @@ final class Bursts<T> extends GraphStage<FlowShape<T, List<T>>> {
   private final Executor executor;
 
   /**
-   * @param maxWeight that of a group. A heavier element comes alone
+   * @param maxWeight the limit for a group. A heavier element forms a group of its own
    */
   Bursts(long maxWeight, ToLongFunction<T> weight, Executor executor) {
     this.maxWeight = maxWeight;

@@ -8,17 +8,18 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.FeedPosition;
 
 /**
- * An item that the feed delivers to a subscription. Usually it is one stored event. If an upcaster
- * splits an event into three <em>parts</em>, there are three items with the same stream and
- * version, and only the third is {@link #last}. The offsets of the first two usually <em>name their
- * part</em>: they count the used parts, so that a reader can resume within the event.
+ * An item that the feed delivers to a durable subscription: an event for the handler, an event that is left to a newer version of the application, or one that could not be deserialized.
+ *
+ * <p>Usually an item is one stored event. If an upcaster splits an event into three <em>parts</em>, there are three items with the same stream and version, and only the third is {@link #last}. The offsets of the first two usually include the number of their part, so that a reader can resume within the event.
  */
 public sealed interface Delivery {
   String streamId();
 
   long version();
 
-  /** The place after it in the feed. */
+  /**
+   * The offset after this item.
+   */
   FeedOffset offset();
 
   /** Whether no further part of the same stored event follows. */
@@ -34,26 +35,34 @@ public sealed interface Delivery {
     return this instanceof Given given ? given.event().event().part() : 0;
   }
 
-  /** Whether resuming at the offset misses nothing: no part follows, or it names this part. */
+  /**
+   * Whether resuming at the offset skips nothing: this is the last part, or the offset names it.
+   */
   default boolean isResumable() {
     return last() || FeedPosition.of(offset()).usedParts(streamId()) > 0;
   }
 
-  /** Names the part, to park it alone. A last part's own offset would mean the whole event. */
+  /**
+   * An offset that identifies just this part. The last part's own offset means the whole event.
+   */
   default FeedOffset offsetOfPart() {
     return last() && part() > 0
         ? FeedPosition.of(offset()).afterPart(streamId(), part())
         : offset();
   }
 
-  /** Whether both are the same stored event and, if both name a part, the same part. */
+  /**
+   * Whether a parked (failed and stored) event is this event, or this part of it.
+   */
   default boolean isParkedAs(ParkedEvent parked) {
     return version() == parked.version()
         && streamId().equals(parked.streamId())
         && (!(this instanceof Given) || parked.part().stream().allMatch(named -> named == part()));
   }
 
-  /** An event that only a newer build can handle; see {@code Selection}. */
+  /**
+   * An event that only a newer version of the application can handle.
+   */
   record Deferred(String streamId, long version, FeedOffset offset, String reason)
       implements Delivery {
     @Override

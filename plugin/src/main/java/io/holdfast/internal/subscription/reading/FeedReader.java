@@ -10,21 +10,28 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Reads the feed. An <em>event</em> here is a list with a {@link Delivery} for each of its parts.
- * Reading goes on after an event that cannot be deserialized. Callbacks run on any thread.
+ * The feed of all events, as a durable subscription reads it. {@link StreamedFeed} implements it with Pekko Streams; a simulation can replace that.
+ *
+ * <p>An upcaster may split a stored event into several parts, so an event is a list with one {@link Delivery} per part. Reading continues after an event that cannot be deserialized. Callbacks run on any thread.
  */
 public interface FeedReader {
-  /** Selects the events to deliver. An empty Optional ends the reading, as after a new build. */
+  /**
+   * Chooses the events to deliver. An empty result ends the reading, as after a new deployment.
+   */
   interface Sieve {
     CompletionStage<Optional<List<List<Delivery>>>> sift(List<List<Delivery>> events);
   }
 
-  /** The receiver of an endless reading. */
+  /**
+   * The receiver of an endless read.
+   */
   interface Follower extends WaitListener {
     /** Receives the parts of one or more events. The next call waits for the returned stage. */
     CompletionStage<?> deliver(List<Delivery> deliveries);
 
-    /** The reading has ended by itself. */
+    /**
+     * The read has failed or ended without being cancelled.
+     */
     void ended(Optional<Throwable> failure);
   }
 

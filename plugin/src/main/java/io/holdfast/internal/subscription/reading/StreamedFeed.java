@@ -31,20 +31,27 @@ import scala.util.Success;
 import scala.util.Try;
 
 /**
- * Reads the feed with Pekko streams. An <em>event</em> is a list of the parts into which an
- * upcaster has split it. {@link #follow} collects the events that are ready in a <em>group</em>,
- * from which the <em>sieve</em> selects those for this build. The <em>follower</em>, an instance of
- * the subscription, gets them when it has finished the previous ones. A <em>batch</em> here has the
- * events of one call of the handler.
+ * Reads the feed for a durable subscription, with Pekko Streams. The pipeline of {@link #follow} has these stages:
+ * <ol>
+ * <li>Read the events. One that cannot be deserialized is delivered as unreadable, and reading continues after it.
+ * <li>Join the parts of each event that an upcaster has split. From here on, an event is a {@code List<Delivery>}.
+ * <li>Group the events that are available, and let the {@link Sieve} choose those that this version of the application handles.
+ * <li>For a handler of batches, collect more events while it is busy.
+ * <li>Deliver them to the {@link Follower}, which is the subscription's instance, once it has finished the previous ones.
+ * </ol>
  */
 public record StreamedFeed(ActorSystem<?> system, EventStore store) implements FeedReader {
   /** The most bytes that wait for a busy handler. A larger event comes alone. */
   private static final long MAX_WAITING_BYTES = 8 << 20;
 
-  /** The follower gets as many whole batches as fit into this number, and at least one. */
+  /**
+   * One delivery has as many whole batches as fit into this number of events, and at least one.
+   */
   private static final int EVENTS_AT_ONCE = 4_000;
 
-  /** The most bytes that are sifted together. */
+  /**
+   * The most bytes that are passed to the selector together.
+   */
   private static final long MAX_GROUP_BYTES = 512 << 10;
 
   private static final long MIN_EVENT_BYTES = 256; // Limits the number of events in a group.
@@ -66,7 +73,9 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
     return killSwitch::shutdown;
   }
 
-  /** Without groups, the sieve's read and the message would cost more than many handlers do. */
+  /**
+   * Selects in groups: per event, the selector's read and message would cost more than many handlers.
+   */
   private Source<List<List<Delivery>>, NotUsed> siftedInGroups(
       Source<List<Delivery>, NotUsed> events, Sieve sieve) {
     var bursts =
@@ -78,7 +87,7 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
         events
             .via(bursts)
             .mapAsync(1, sieve::sift)
-            .takeWhile(Optional::isPresent) // The sieve may end the reading.
+            .takeWhile(Optional::isPresent) // The selector may end the reading.
             .map(Optional::orElseThrow)
             .filterNot(List::isEmpty));
   }
