@@ -68,7 +68,7 @@ public final class JsonEventSerializer implements EventSerializer {
   private final Map<Class<?>, String> names;
   private final Map<String, Integer> schemaVersions;
   private final Upcasters upcasters;
-  private final LossCheck lossCheck;
+  private final JsonLossCheck lossCheck;
 
   /** Why objects of a class are not written, by the name of their type. */
   private final Map<String, String> refusals;
@@ -77,7 +77,7 @@ public final class JsonEventSerializer implements EventSerializer {
       Builder builder,
       Jackson2Binding trees,
       JsonBinding objects,
-      LossCheck lossCheck,
+      JsonLossCheck lossCheck,
       Map<String, String> refusals) {
     this.trees = trees;
     this.objects = objects;
@@ -256,7 +256,7 @@ public final class JsonEventSerializer implements EventSerializer {
       return;
     }
     Supplier<Object> readCopy = () -> deserialize(type, json).get(0).payload();
-    var written = new LossCheck.Written(type, payload, json.bytes(), shape, readCopy);
+    var written = new JsonLossCheck.Written(type, payload, json.bytes(), shape, readCopy);
     lossCheck.check(
         written, objects.treeType(), copy -> write(objects, type, copy, /* hasClass= */ true));
   }
@@ -386,7 +386,7 @@ public final class JsonEventSerializer implements EventSerializer {
     private Upcasters upcasters = Upcasters.none();
 
     private final Set<Class<?>> lossy = new HashSet<>();
-    private LossCheck.Level level = LossCheck.Level.LENIENT;
+    private JsonLossCheck.Level level = JsonLossCheck.Level.LENIENT;
     private boolean detectsModules = true;
 
     private Builder() {}
@@ -406,8 +406,8 @@ public final class JsonEventSerializer implements EventSerializer {
      */
     @Deprecated
     public Builder strict() {
-      if (level == LossCheck.Level.LENIENT) {
-        level = LossCheck.Level.STRICT;
+      if (level == JsonLossCheck.Level.LENIENT) {
+        level = JsonLossCheck.Level.STRICT;
       }
       return this;
     }
@@ -423,7 +423,7 @@ public final class JsonEventSerializer implements EventSerializer {
      */
     @Deprecated
     public Builder lossless() {
-      level = LossCheck.Level.LOSSLESS;
+      level = JsonLossCheck.Level.LOSSLESS;
       return this;
     }
 
@@ -613,7 +613,7 @@ public final class JsonEventSerializer implements EventSerializer {
     public JsonEventSerializer build() {
       schemaVersions.forEach(this::checkEarlierVersions);
       ForeignAnnotations foreign =
-          level == LossCheck.Level.LOSSLESS
+          level == JsonLossCheck.Level.LOSSLESS
               ? ForeignAnnotations.refusing(Jackson.TWO)
               : ForeignAnnotations.warning(Jackson.TWO, LOG);
       ObjectMapper complete = mapperWithModules(foreign);
@@ -632,7 +632,7 @@ public final class JsonEventSerializer implements EventSerializer {
           });
       refusals.values().forEach(refusal -> LOG.warn("{}", refusal));
       Jackson2Binding binding = new Jackson2Binding(complete); // for both trees and objects
-      LossCheck lossCheck = new LossCheck(level, lossy, alwaysChecked, hiddenFields);
+      JsonLossCheck lossCheck = new JsonLossCheck(level, lossy, alwaysChecked, hiddenFields);
       return new JsonEventSerializer(this, binding, binding, lossCheck, refusals);
     }
 
@@ -649,7 +649,7 @@ public final class JsonEventSerializer implements EventSerializer {
       schemaVersions.forEach(this::checkEarlierVersions);
       classes.values().forEach(check);
       Set<String> alwaysChecked = classes.keySet();
-      LossCheck lossCheck = new LossCheck(level, lossy, alwaysChecked, /* hiddenFields= */ null);
+      JsonLossCheck lossCheck = new JsonLossCheck(level, lossy, alwaysChecked, /* hiddenFields= */ null);
       return new JsonEventSerializer(this, trees, objects, lossCheck, /* refusals= */ Map.of());
     }
 

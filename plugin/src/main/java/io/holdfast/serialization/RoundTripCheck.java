@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Unreadable, such as an interface without type ids: the check throws.
  *   <li>A {@link #loss}, such as a field that is read but never written.
- *   <li>{@linkplain #hasOpenTypes Open}: only the values can tell, and {@link LossCheck} tests
+ *   <li>{@linkplain #hasOpenTypes Open}: only the values can tell, and {@link JsonLossCheck} tests
  *       them.
  * </ul>
  */

@@ -149,13 +149,13 @@ public final class Workflows {
       Requirements.knowsWorkflowEvents(store);
       Targets targets = new Targets(services);
       Workflows workflows = new Workflows(system);
-      Runnable worked = workflows.endedCalls::incrementAndGet;
+      Runnable onCallEnded = workflows.endedCalls::incrementAndGet;
       // Each checks its manager's commands, so create all before any starts.
       Map<String, RunningManager> checked = new LinkedHashMap<>();
       for (ProcessManager<?, ?> manager : managers) {
         checked.put(
             manager.name(),
-            new RunningManager(system, store, manager.definition(), targets, clock, worked));
+            new RunningManager(system, store, manager.definition(), targets, clock, onCallEnded));
       }
       try {
         checked.forEach(workflows::start);

@@ -6,7 +6,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.internal.attempt.Stamp;
-import io.holdfast.internal.attempt.Unanswered;
+import io.holdfast.internal.attempt.UnansweredAttempts;
 import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.RecordedEvent;
@@ -248,7 +248,7 @@ final class WireFormat {
   record Stamped(
       long term, @Nullable List<Long> earlier, @Nullable Long after, @Nullable String reservedTo) {
     static Stamped of(Stamp stamp, @Nullable String reservedTo) {
-      Unanswered earlier = stamp.earlier();
+      UnansweredAttempts earlier = stamp.earlier();
       return earlier.isEmpty()
           ? new Stamped(stamp.term(), null, null, reservedTo)
           : new Stamped(stamp.term(), earlier.terms(), earlier.afterVersion(), reservedTo);
@@ -257,7 +257,7 @@ final class WireFormat {
     Stamp toStamp() {
       return new Stamp(
           term,
-          earlier == null || after == null ? Unanswered.NONE : new Unanswered(earlier, after),
+          earlier == null || after == null ? UnansweredAttempts.NONE : new UnansweredAttempts(earlier, after),
           /* sender= */ null);
     }
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stream is blank if nothing of it is stored. It has no owner, and actors on all nodes accept {@link Ticket#FIRST} for it. So before it executes a retry, the actor creates the stream. That makes its node the owner, and shuts the other actors out.
  *
- * <p>An actor may {@linkplain OpenTerms continue the term} of its predecessor on the same node, if the ownership is unchanged. Callers cannot tell that from an actor that never stopped.
+ * <p>An actor may {@linkplain InheritedTerms continue the term} of its predecessor on the same node, if the ownership is unchanged. Callers cannot tell that from an actor that never stopped.
  */
 public final class Admission {
   /**
@@ -76,7 +76,7 @@ public final class Admission {
    * @param inherited the {@link #open} term of the stream's previous actor on this node
    */
   public void recovered(
-      boolean isStreamBlank, long ownedEpoch, OpenTerms.@Nullable Term inherited) {
+      boolean isStreamBlank, long ownedEpoch, InheritedTerms.@Nullable Term inherited) {
     beginTerm(isStreamBlank);
     epoch = ownedEpoch;
     hasGivenTicket = false;
@@ -87,8 +87,8 @@ public final class Admission {
   }
 
   /** The term that the next actor should continue, if this one stops as the idle owner. */
-  public Optional<OpenTerms.Term> open() {
-    return hasGivenTicket ? Optional.of(new OpenTerms.Term(epoch, term)) : Optional.empty();
+  public Optional<InheritedTerms.Term> open() {
+    return hasGivenTicket ? Optional.of(new InheritedTerms.Term(epoch, term)) : Optional.empty();
   }
 
   /** Begins a term. May be called at any time. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AttemptSender {
   /** The tickets that an attempt may use. */
-  public enum Wanted {
+  public enum UsableTickets {
     /**
      * Any cached ticket.
      */
@@ -49,7 +49,7 @@ public final class AttemptSender {
   private static final long BRIEF_TICKET_NANOS = Duration.ofMillis(100).toNanos();
 
   private final Map<String, StreamQueue> queues = new ConcurrentHashMap<>();
-  private final Doubts doubts;
+  private final UnresolvedTerms unresolved;
   private final long ticketNanos;
   private final LongSupplier nanoTime;
   private volatile long cleanedNanos;
@@ -57,8 +57,8 @@ public final class AttemptSender {
   /**
    * A ticket is cached for {@code ticketAge} after the last reply with the stream's version.
    */
-  public AttemptSender(Doubts doubts, Duration ticketAge, LongSupplier nanoTime) {
-    this.doubts = doubts;
+  public AttemptSender(UnresolvedTerms unresolved, Duration ticketAge, LongSupplier nanoTime) {
+    this.unresolved = unresolved;
     this.ticketNanos = ticketAge.toNanos();
     this.nanoTime = nanoTime;
     this.cleanedNanos = nanoTime.getAsLong();
@@ -73,8 +73,8 @@ public final class AttemptSender {
    */
   public Entry open(
       String streamId,
-      Unanswered earlier,
-      Wanted wanted,
+      UnansweredAttempts earlier,
+      UsableTickets wanted,
       boolean writes,
       BiConsumer<Entry, Stamp> send) {
     long now = nanoTime.getAsLong();
@@ -88,7 +88,7 @@ public final class AttemptSender {
       synchronized (queue) {
         if (!queue.isRemoved) {
           if (queue.isIdleWithoutTicket(now)) {
-            boolean mayUseFirst = wanted == Wanted.ANY_OR_FIRST && earlier.isEmpty();
+            boolean mayUseFirst = wanted == UsableTickets.ANY_OR_FIRST && earlier.isEmpty();
             queue.setTicket(mayUseFirst ? Ticket.FIRST : null);
           }
           Entry entry = new Entry(queue, earlier, wanted, writes, send);
@@ -103,10 +103,10 @@ public final class AttemptSender {
   /**
    * Whether an attempt whose caller has stopped waiting may still take effect in this stream.
    */
-  public boolean isInDoubt(String streamId) {
+  public boolean hasUnresolvedAttempt(String streamId) {
     StreamQueue queue = queues.get(streamId);
     // Check in this order: closing an overdue attempt moves it to the unresolved terms.
-    return (queue != null && queue.hasOverdue()) || doubts.of(streamId) != null;
+    return (queue != null && queue.hasOverdue()) || unresolved.of(streamId) != null;
   }
 
   /**
@@ -231,7 +231,7 @@ public final class AttemptSender {
   public final class Entry {
     private final StreamQueue queue;
     private final long number;
-    private final Unanswered earlier;
+    private final UnansweredAttempts earlier;
     private final boolean writes;
     private final BiConsumer<Entry, Stamp> send;
 
@@ -245,7 +245,7 @@ public final class AttemptSender {
      * The unresolved terms of other attempts, which its last message asked the stream to end.
      */
     @GuardedBy("queue")
-    private Doubts.@Nullable Doubt namedDoubt;
+    private UnresolvedTerms.@Nullable StreamTerms listedTerms;
 
     @GuardedBy("queue")
     private boolean needsFreshTicket;
@@ -258,14 +258,14 @@ public final class AttemptSender {
 
     private Entry(
         StreamQueue queue,
-        Unanswered earlier,
-        Wanted wanted,
+        UnansweredAttempts earlier,
+        UsableTickets wanted,
         boolean writes,
         BiConsumer<Entry, Stamp> send) {
       this.queue = queue;
       this.number = queue.nextNumber++;
       this.earlier = earlier;
-      this.needsFreshTicket = wanted == Wanted.FRESH;
+      this.needsFreshTicket = wanted == UsableTickets.FRESH;
       this.writes = writes;
       this.send = send;
     }
@@ -279,8 +279,8 @@ public final class AttemptSender {
         }
         ownTicket = queue.nextTicket;
         long term = ownTicket == null ? Ticket.NO_TERM : ownTicket.ticket.term();
-        namedDoubt = doubts.of(queue.streamId);
-        Unanswered toEnd = namedDoubt == null ? earlier : earlier.ending(namedDoubt.terms());
+        listedTerms = unresolved.of(queue.streamId);
+        UnansweredAttempts toEnd = listedTerms == null ? earlier : earlier.ending(listedTerms.terms());
         send.accept(this, new Stamp(term, toEnd, this::takeLocalTicket));
       }
     }
@@ -346,7 +346,7 @@ public final class AttemptSender {
         Optional<Ticket> ticket = Optional.ofNullable(ownTicket).map(shared -> shared.ticket);
         queue.sent.remove(number);
         queue.waiting.remove(number);
-        updateDoubts(reply, ticket);
+        updateUnresolved(reply, ticket);
         if (isOverdue) {
           isOverdue = false;
           queue.overdue--;
@@ -362,13 +362,13 @@ public final class AttemptSender {
      * A definite reply resolves the terms that the attempt listed. An unknown outcome adds its own.
      */
     @GuardedBy("queue")
-    private void updateDoubts(@Nullable StreamReply reply, Optional<Ticket> ticket) {
+    private void updateUnresolved(@Nullable StreamReply reply, Optional<Ticket> ticket) {
       boolean isUnknown = reply == null || reply instanceof StreamReply.Unknown;
-      if (namedDoubt != null && isConfirmed(reply)) {
-        doubts.ended(queue.streamId, namedDoubt);
+      if (listedTerms != null && isConfirmed(reply)) {
+        unresolved.ended(queue.streamId, listedTerms);
       } else if (writes && wasSent && isUnknown) {
         // Even without a ticket: a node of an earlier release ignores tickets and may store it.
-        doubts.add(queue.streamId, ticket.orElse(Ticket.FIRST));
+        unresolved.add(queue.streamId, ticket.orElse(Ticket.FIRST));
       }
     }
   }

@@ -19,7 +19,7 @@ public final class Call {
       new StreamReply.Unavailable("the time of the call is over");
 
   @GuardedBy("this")
-  private final Map<String, Unanswered> byStream = new HashMap<>();
+  private final Map<String, UnansweredAttempts> byStream = new HashMap<>();
 
   @GuardedBy("this")
   private boolean mayHaveReachedEarlierRelease;
@@ -63,8 +63,8 @@ public final class Call {
     onEnd = action;
   }
 
-  public synchronized Unanswered unanswered(String streamId) {
-    return byStream.getOrDefault(streamId, Unanswered.NONE);
+  public synchronized UnansweredAttempts unanswered(String streamId) {
+    return byStream.getOrDefault(streamId, UnansweredAttempts.NONE);
   }
 
   /** Records that an attempt with this ticket may have taken effect, or still may. */

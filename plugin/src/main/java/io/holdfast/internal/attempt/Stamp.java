@@ -10,4 +10,4 @@ import org.jspecify.annotations.Nullable;
  * @param earlier the earlier attempts that got no reply
  * @param sender a shortcut for a sender on the actor's own node: it accepts a ticket directly, and returns whether it still waits for this attempt. {@code null} for a remote sender
  */
-public record Stamp(long term, Unanswered earlier, @Nullable Predicate<Ticket> sender) {}
+public record Stamp(long term, UnansweredAttempts earlier, @Nullable Predicate<Ticket> sender) {}

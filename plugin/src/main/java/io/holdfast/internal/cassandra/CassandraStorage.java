@@ -226,7 +226,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   /** Sizes a reader's page. {@code seen} is the size of its largest recent row, or 0 for none. */
   public PageSize eventPageSize(long seen) {
     long largest = connection.settings().largestEventBytes();
-    return PageSize.of(largest, /* metByAny= */ 0, seen, /* maxRows= */ Long.MAX_VALUE);
+    return PageSize.of(largest, /* recentOfNode= */ 0, seen, /* maxRows= */ Long.MAX_VALUE);
   }
 
   /** The memory for all reads of this actor system. */

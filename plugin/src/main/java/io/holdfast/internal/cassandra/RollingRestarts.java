@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Starts a {@link LossCheck} when all Cassandra nodes have been away, one after the other. It looks
+ * Starts a {@link LostWritesCheck} when all Cassandra nodes have been away, one after the other. It looks
  * for the writes from before the first of these outages. Any outage may be that first one, so each
  * keeps its own sample. These writes are not read earlier, because a read would repair them, and
  * only them. Thread-safe.

@@ -67,7 +67,7 @@ final class StoreWatch {
   private final KeyspaceWatch keyspace;
   private final Truncations truncations;
   private final Verdicts verdicts;
-  private final LossCheck losses;
+  private final LostWritesCheck losses;
   private final EmptiedStreams emptiedStreams;
   private final RollingRestarts restarts;
   private final SharedRead<Void> lossPolls;
@@ -117,7 +117,7 @@ final class StoreWatch {
               forgetStreams();
               return isPassive ? completedFuture(null) : setup.knownCommit().forget();
             });
-    this.losses = new LossCheck(tables, verdicts);
+    this.losses = new LostWritesCheck(tables, verdicts);
     this.emptiedStreams = new EmptiedStreams(truncations, verdicts::readTruncations, tables);
     this.lossPolls = new SharedRead<>(losses::poll);
     this.restarts = new RollingRestarts(session, this::knownWrites, losses::lookFor);

@@ -45,10 +45,10 @@ final class AppendGroup implements InFlight {
     /**
      * Whether the append can safely be executed again after the write has failed. That requires that it stored nothing. In a transaction, it also must not have voted "prepared" or received the decision yet.
      */
-    boolean canBeDecidedAnew(boolean nothingStored) {
-      TransactionPart ownPart = append.part();
-      if (ownPart != null && append.isInTransaction()) {
-        return nothingStored && !ownPart.hasBegun();
+    boolean canBeRequeued(boolean nothingStored) {
+      Participant own = append.participant();
+      if (own != null && append.isInTransaction()) {
+        return nothingStored && !own.hasBegun();
       }
       return nothingStored || !isInTheWrite();
     }
@@ -61,17 +61,17 @@ final class AppendGroup implements InFlight {
     }
 
     void deliver(StreamReply.ToAppend reply) {
-      if (append.part() == null) {
+      if (append.participant() == null) {
         append.replyTo().tell(reply);
       } else {
-        append.part().end(reply);
+        append.participant().end(reply);
       }
     }
   }
 
   private final long baseVersion;
   private final long timestampMillis;
-  private final Duration partTimeout; // In a transaction, limits the wait in the queue and that for the decision.
+  private final Duration transactionTimeout; // In a transaction, limits the wait in the queue and that for the decision.
   private final Comparison comparison;
   private final List<RecordedEvent> events = new ArrayList<>();
   private final List<Answer> answers = new ArrayList<>();
@@ -83,13 +83,13 @@ final class AppendGroup implements InFlight {
   /**
    * The stream's role in a transaction; {@code null} for a plain write.
    */
-  private @Nullable TransactionPart part;
+  private @Nullable Participant participant;
 
   private AppendGroup(
-      long baseVersion, long timestampMillis, Duration partTimeout, Comparison comparison) {
+      long baseVersion, long timestampMillis, Duration transactionTimeout, Comparison comparison) {
     this.baseVersion = baseVersion;
     this.timestampMillis = timestampMillis;
-    this.partTimeout = partTimeout;
+    this.transactionTimeout = transactionTimeout;
     this.comparison = comparison;
   }
 
@@ -121,7 +121,7 @@ final class AppendGroup implements InFlight {
   }
 
   private boolean hasRoom(PendingAppend append, EventStoreSettings settings) {
-    if (part != null || (append.isInTransaction() && !isEmpty())) {
+    if (participant != null || (append.isInTransaction() && !isEmpty())) {
       return false;
     }
     return events.isEmpty()
@@ -156,7 +156,7 @@ final class AppendGroup implements InFlight {
    */
   private StreamState.Decision decisionOf(
       PendingAppend append, EarlierAttempts earlier, StreamState state) {
-    if (append.part() != null && append.part().isStale(partTimeout, System.nanoTime())) {
+    if (append.participant() != null && append.participant().isStale(transactionTimeout, System.nanoTime())) {
       return STALE;
     } else if (state.isOfActor() && !append.events().isEmpty()) {
       return new StreamState.Refuse(
@@ -170,7 +170,7 @@ final class AppendGroup implements InFlight {
   }
 
   private void addToWrite(PendingAppend append, StreamState state) {
-    part = append.part();
+    participant = append.participant();
     state.append(append.events(), append.freshIds(), timestampMillis);
     append.events().forEach(event -> events.add(new RecordedEvent(event, timestampMillis)));
     bytes += append.bytes();
@@ -206,21 +206,21 @@ final class AppendGroup implements InFlight {
    * Whether this write is in a transaction, and has voted "prepared" or received the decision.
    */
   boolean isPrepared() {
-    return part != null && part.hasBegun();
+    return participant != null && participant.hasBegun();
   }
 
   /**
    * Passes on a transaction's commit or abort. False if this write is not in that transaction.
    */
   boolean decide(StreamCommand.EndTransaction decision) {
-    return part != null && part.decide(decision);
+    return participant != null && participant.decide(decision);
   }
 
   @Override
   public void send(StreamJournal journal) {
-    if (part != null) {
-      part.reserved();
-      journal.takePart(baseVersion, events, part, partTimeout);
+    if (participant != null) {
+      participant.reserved();
+      journal.takePart(baseVersion, events, participant, transactionTimeout);
     } else if (events.isEmpty()) {
       journal.confirm();
     } else {
@@ -239,8 +239,8 @@ final class AppendGroup implements InFlight {
       } else if (answer.decision() instanceof StreamState.Untraceable untraceable) {
         // The stream cannot tell whether an earlier attempt of this retry was stored.
         append.answer(new AttemptReply.Untraceable(untraceable.reason()));
-      } else if (append.part() != null && append.isTrial()) {
-        append.part().fits(); // Replies that the append would succeed.
+      } else if (append.participant() != null && append.isTrial()) {
+        append.participant().fits(); // Replies that the append would succeed.
       } else {
         answer.deliver(new StreamReply.Appended(answer.version(), timestampMillis));
       }
@@ -259,9 +259,9 @@ final class AppendGroup implements InFlight {
   public List<PendingCommands.Pending> withdraw(StreamReply.ToWrite reply, boolean nothingStored) {
     List<PendingCommands.Pending> withdrawn = new ArrayList<>();
     for (Answer answer : answers) {
-      if (!answer.canBeDecidedAnew(nothingStored)) {
+      if (!answer.canBeRequeued(nothingStored)) {
         answer.fail(reply);
-      } else if (part != null && part.overlapsLaterParts()) {
+      } else if (participant != null && participant.overlapsLaterParticipants()) {
         // Its transaction may hold later streams, so waiting for this one again could deadlock.
         answer.append().answer(new AttemptReply.Displaced());
       } else {

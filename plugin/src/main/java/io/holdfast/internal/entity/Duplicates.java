@@ -57,7 +57,7 @@ public final class Duplicates {
       return otherwise;
     } else if (inPlace == 0) {
       Match first = matches.get(0);
-      return standsAt(first.sent().id(), first.stored().version(), expected, version);
+      return idConflictAt(first.sent().id(), first.stored().version(), expected, version);
     }
     // If an id also occurs at another version, the deleted events may be those of another append.
     boolean ownsDeleted = deleted == 0 || inPlace == matches.size();
@@ -128,7 +128,7 @@ public final class Duplicates {
   }
 
   /** Refuses an append with the id of an event that has another version. */
-  static StreamReply.ToAppend standsAt(String id, long at, ExpectedVersion expected, long version) {
+  static StreamReply.ToAppend idConflictAt(String id, long at, ExpectedVersion expected, long version) {
     return new StreamReply.Conflict(expected, version, Reason.KnownIds.elsewhere(id, at).encode());
   }
 }

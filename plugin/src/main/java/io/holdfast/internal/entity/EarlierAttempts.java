@@ -3,7 +3,7 @@ package io.holdfast.internal.entity;
 
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.attempt.Unanswered;
+import io.holdfast.internal.attempt.UnansweredAttempts;
 import io.holdfast.serialization.EventData;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  * <p>For example, an append of two events was first sent at version 7, so it ends at version 9 or later. If the recent ids reach back to 9 and lack its last id, nothing was stored. If they do not reach back that far, the retry is <em>untraceable</em>: its outcome stays unknown. Unlike {@link StreamState#decide}, this check also counts events that {@code maxCount} hides.
  */
 record EarlierAttempts(
-    StreamState stream, List<EventData> events, ExpectedVersion expected, Unanswered earlier) {
+    StreamState stream, List<EventData> events, ExpectedVersion expected, UnansweredAttempts earlier) {
 
   /** Whether the recent ids must be read before {@link #find}, even if the expectation fails. */
   boolean needsRecentIds() {
@@ -37,7 +37,7 @@ record EarlierAttempts(
     String id = events.get(events.size() - 1).id();
     long end = ids == null ? 0 : ids.versionOf(id).orElse(0);
     if (end >= lowestEnd()) {
-      StreamReply.ToAppend idConflict = Duplicates.standsAt(id, end, expected, stream.version());
+      StreamReply.ToAppend idConflict = Duplicates.idConflictAt(id, end, expected, stream.version());
       return Optional.of(compareEndingAt(end, idConflict));
     }
     boolean isRuledOut = ids != null && ids.reachesBackTo(lowestEnd());

@@ -5,7 +5,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Stamp;
-import io.holdfast.internal.attempt.Unanswered;
+import io.holdfast.internal.attempt.UnansweredAttempts;
 import io.holdfast.internal.serialization.ContentChecks;
 import io.holdfast.serialization.EventData;
 import java.util.List;
@@ -31,7 +31,7 @@ record PendingAppend(
     int bytes,
     long nameBytes,
     ConflictSearch.Result searched,
-    @Nullable TransactionPart part,
+    @Nullable Participant participant,
     @Nullable Stamp stamp)
     implements PendingCommands.Pending {
 
@@ -51,13 +51,13 @@ record PendingAppend(
   }
 
   static PendingAppend of(
-      StreamCommand.Prepare prepare, @Nullable Stamp stamp, TransactionPart part) {
+      StreamCommand.Prepare prepare, @Nullable Stamp stamp, Participant participant) {
     return of(
         prepare.events(),
         prepare.expectedVersion(),
         prepare.idsDrawnAt(),
         prepare.replyTo().narrow(),
-        part,
+        participant,
         stamp);
   }
 
@@ -66,7 +66,7 @@ record PendingAppend(
       ExpectedVersion expectedVersion,
       OptionalLong idsDrawnAt,
       ActorRef<StreamReply.ToAppend> replyTo,
-      @Nullable TransactionPart part,
+      @Nullable Participant participant,
       @Nullable Stamp stamp) {
     int bytes = 0;
     for (EventData event : events) {
@@ -81,13 +81,13 @@ record PendingAppend(
         bytes,
         StreamLimits.nameBytes(events),
         ConflictSearch.Result.NONE,
-        part,
+        participant,
         stamp);
   }
 
   PendingAppend withSearched(ConflictSearch.Result result) {
     return new PendingAppend(
-        events, expectedVersion, freshIds, replyTo, bytes, nameBytes, result, part, stamp);
+        events, expectedVersion, freshIds, replyTo, bytes, nameBytes, result, participant, stamp);
   }
 
   static boolean createsStream(List<EventData> events, ExpectedVersion expectedVersion) {
@@ -100,19 +100,19 @@ record PendingAppend(
    * Whether this is a transaction's dry run, which only asks whether the append would succeed.
    */
   boolean isTrial() {
-    return part != null && part.transaction() == null;
+    return participant != null && participant.transaction() == null;
   }
 
   /**
    * Whether the stream must wait for a commit or abort after it has written the events.
    */
   boolean isInTransaction() {
-    return part != null && part.transaction() != null;
+    return participant != null && participant.transaction() != null;
   }
 
   /** The earlier attempts of the same call that may have stored the events. */
-  Unanswered earlier() {
-    return stamp == null ? Unanswered.NONE : stamp.earlier();
+  UnansweredAttempts earlier() {
+    return stamp == null ? UnansweredAttempts.NONE : stamp.earlier();
   }
 
   @Override

@@ -56,7 +56,7 @@ final class PendingCommands {
   /**
    * Whether the commands have been queued again once already; see {@link #requeue}.
    */
-  private boolean isSecondChance;
+  private boolean wasRequeued;
 
   PendingCommands(int maxAppends, int maxBytes, String configSection) {
     this.maxAppends = maxAppends;
@@ -136,24 +136,24 @@ final class PendingCommands {
   /**
    * Puts commands back at the head of the queue after another node has taken the stream. Two live nodes could take it from each other for ever, so a command without a stamp is refused the second time in a row. A command with a stamp needs no such limit: it ends when its sender stops waiting.
    */
-  void decideAnew(List<Pending> withdrawn, StreamReply.ToWrite refusal) {
+  void requeue(List<Pending> withdrawn, StreamReply.ToWrite refusal) {
     Deque<Pending> lastFirst = new ArrayDeque<>();
     for (Pending command : withdrawn) {
-      if (isSecondChance && command.stamp() == null) {
+      if (wasRequeued && command.stamp() == null) {
         command.refuse(refusal);
       } else {
         lastFirst.push(command);
       }
     }
     lastFirst.forEach(this::addFirst);
-    isSecondChance = !isSecondChance; // After the refusals, new commands get two chances again.
+    wasRequeued = !wasRequeued; // After the refusals, new commands get two chances again.
   }
 
   /**
    * Resets the count of {@link #requeue}, after a request that ended without a takeover.
    */
-  void endContest() {
-    isSecondChance = false;
+  void resetRequeueLimit() {
+    wasRequeued = false;
   }
 
   void drain(Consumer<Pending> consumer) {

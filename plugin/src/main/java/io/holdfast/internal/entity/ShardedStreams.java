@@ -98,10 +98,10 @@ public final class ShardedStreams implements Streams {
       boolean freshIds,
       Call call) {
     OptionalLong idsMadeAt = nowIfFresh(freshIds);
-    AttemptSender.Wanted usableTickets =
+    AttemptSender.UsableTickets usableTickets =
         PendingAppend.createsStream(events, expectedVersion)
-            ? AttemptSender.Wanted.ANY_OR_FIRST // Saves the round trip for a ticket.
-            : AttemptSender.Wanted.ANY;
+            ? AttemptSender.UsableTickets.ANY_OR_FIRST // Saves the round trip for a ticket.
+            : AttemptSender.UsableTickets.ANY;
     return requests.attempt(
         streamId,
         StreamReply.ToAppend.class,
@@ -114,7 +114,7 @@ public final class ShardedStreams implements Streams {
             events.size(),
             /* writes= */ !events.isEmpty(),
             usableTickets,
-            /* mayAct= */ ticket -> call.addUnanswered(streamId, ticket)),
+            /* onUncertain= */ ticket -> call.addUnanswered(streamId, ticket)),
         attemptTimeout);
   }
 
@@ -198,8 +198,8 @@ public final class ShardedStreams implements Streams {
                   call,
                   part.events().size(),
                   /* writes= */ false, // Only the commit changes the stream.
-                  AttemptSender.Wanted.ANY,
-                  /* mayAct= */ ticket -> tickets.put(part.streamId(), ticket),
+                  AttemptSender.UsableTickets.ANY,
+                  /* onUncertain= */ ticket -> tickets.put(part.streamId(), ticket),
                   probeTimeout,
                   lateReply -> transaction.ifPresent(id -> release(id, lateReply)),
                   reservedTo),
@@ -292,8 +292,8 @@ public final class ShardedStreams implements Streams {
             call,
             /* events= */ 0,
             /* writes= */ true,
-            AttemptSender.Wanted.FRESH,
-            /* mayAct= */ ticket -> call.addUnanswered(streamId, ticket)),
+            AttemptSender.UsableTickets.FRESH,
+            /* onUncertain= */ ticket -> call.addUnanswered(streamId, ticket)),
         attemptTimeout);
   }
 
@@ -393,7 +393,7 @@ public final class ShardedStreams implements Streams {
   /** Completes when requests need not wait for the cluster any more: they are sent, or refused. */
   @Override
   public CompletionStage<Void> reachable() {
-    return access.isOpen() ? CompletableFuture.completedFuture(null) : access.decided();
+    return access.isOpen() ? CompletableFuture.completedFuture(null) : access.whenOpenOrRefused();
   }
 
   @Override
@@ -412,7 +412,7 @@ public final class ShardedStreams implements Streams {
           .thenCompose(ended -> ready());
     }
     return access
-        .decided()
+        .whenOpenOrRefused()
         .thenCompose(
             openOrRefused ->
                 access.isOpen()

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>During a shutdown, the node still reaches streams through another host until its own calls have ceased. When the actor system terminates, this class fails the replies that are still awaited.
  */
 final class StreamAccess {
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /**
    * Calls count as ceased after this pause. A shorter one may occur within one command.
@@ -53,7 +53,7 @@ final class StreamAccess {
 
   private static final AtomicLong ACTOR_NUMBERS = new AtomicLong();
 
-  private enum Look implements NoSerializationVerificationNeeded {
+  private enum Poll implements NoSerializationVerificationNeeded {
     INSTANCE
   }
 
@@ -196,7 +196,7 @@ final class StreamAccess {
     if (isOpen()
         && !calls.isQuietFor(QUIET)
         && System.nanoTime() - beganNanos < MAX_SHUTDOWN_WAIT_NANOS) {
-      return Clocks.system().pause(LOOK_INTERVAL).thenCompose(x -> endWhenQuiet(calls, beganNanos));
+      return Clocks.system().pause(POLL_INTERVAL).thenCompose(x -> endWhenQuiet(calls, beganNanos));
     }
     end();
     return CompletableFuture.completedFuture(Done.getInstance());
@@ -228,7 +228,7 @@ final class StreamAccess {
   /**
    * Completes when requests need not wait any more: they are either sent or refused.
    */
-  CompletableFuture<Void> decided() {
+  CompletableFuture<Void> whenOpenOrRefused() {
     if (isJoinOverdue && hasJoined()) {
       waitAgain();
     }
@@ -279,21 +279,21 @@ final class StreamAccess {
       this.timers = timers;
       this.region = region;
       Adapter.watch(context, region);
-      self.tell(Look.INSTANCE, self);
-      timers.startTimerWithFixedDelay(Look.INSTANCE, LOOK_INTERVAL);
+      self.tell(Poll.INSTANCE, self);
+      timers.startTimerWithFixedDelay(Poll.INSTANCE, POLL_INTERVAL);
     }
 
     @Override
     public Receive<Object> createReceive() {
       return newReceiveBuilder()
-          .onMessageEquals(Look.INSTANCE, this::onLook)
+          .onMessageEquals(Poll.INSTANCE, this::onPoll)
           .onMessage(ShardRegion.CurrentRegions.class, this::onRegions)
           .onSignal(Terminated.class, stopped -> onRegionStop())
           .onSignal(PostStop.class, stopped -> onOwnStop())
           .build();
     }
 
-    private Behavior<Object> onLook() {
+    private Behavior<Object> onPoll() {
       if (!hasJoined()) {
         joinedNanos = System.nanoTime(); // The wait for a host begins only after joining.
       }

@@ -12,20 +12,20 @@ import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.attempt.Admission;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
-import io.holdfast.internal.attempt.OpenTerms;
+import io.holdfast.internal.attempt.InheritedTerms;
 import io.holdfast.internal.attempt.Stamp;
-import io.holdfast.internal.entity.PendingQuestions.Question;
+import io.holdfast.internal.entity.PendingQueries.Query;
 import io.holdfast.internal.entity.StoredEvents.Expired;
 import io.holdfast.internal.entity.StoredEvents.KnownId;
 import io.holdfast.internal.entity.StreamPhase.Busy;
 import io.holdfast.internal.entity.StreamPhase.Claiming;
 import io.holdfast.internal.entity.StreamPhase.CutOff;
-import io.holdfast.internal.entity.StreamPhase.Following;
-import io.holdfast.internal.entity.StreamPhase.Looking;
+import io.holdfast.internal.entity.StreamPhase.AwaitingPredecessor;
+import io.holdfast.internal.entity.StreamPhase.ReadingState;
 import io.holdfast.internal.entity.StreamPhase.Owning;
 import io.holdfast.internal.entity.StreamPhase.Reading;
 import io.holdfast.internal.entity.StreamPhase.Unloaded;
-import io.holdfast.internal.entity.StreamPhase.Watching;
+import io.holdfast.internal.entity.StreamPhase.Observing;
 import io.holdfast.internal.entity.StreamPhase.Writing;
 import io.holdfast.internal.errors.StreamTakenException;
 import io.holdfast.internal.failover.LocalStreams;
@@ -81,7 +81,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
       StreamReader reader,
       InstantSource clock,
       LocalStreams local,
-      OpenTerms terms,
+      InheritedTerms terms,
       CallQueue turns,
       Supplier<CompletionStage<Void>> mayHost,
       Contact contact) {}
@@ -121,7 +121,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private final StoredEvents storedEvents;
   private final Retention retention = new Retention();
   private final PendingCommands pending;
-  private final PendingQuestions questions;
+  private final PendingQueries queries;
   private final RequestTimer timer;
   private final Admission admission = new Admission();
 
@@ -152,7 +152,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     this.pending =
         new PendingCommands(
             settings.maxPendingAppends(), settings.maxPendingBytes(), settings.section());
-    this.questions = new PendingQuestions(settings.maxPendingAppends(), settings.section());
+    this.queries = new PendingQueries(settings.maxPendingAppends(), settings.section());
     this.timer = new RequestTimer(context, settings.journalTimeout());
     this.stream = StreamState.empty(settings);
     this.acknowledged = stream.info();
@@ -162,7 +162,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     var previous = environment.local().enter(streamId, context.getSelf().narrow());
     if (previous != null) {
       // Both actors write under the same identity, so storage cannot tell them apart. Wait.
-      phase = new Following();
+      phase = new AwaitingPredecessor();
       context.watchWith(previous, PreviousStopped.INSTANCE);
       previous.tell(StreamCommand.Stop.INSTANCE);
     }
@@ -204,15 +204,15 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (message instanceof StreamCommand.EndTransaction decision) {
       return onEndTransaction(decision);
     } else if (message instanceof SizedQuery query) {
-      return onQuestion(Question.of(query, storedEvents::sizes));
+      return onQuery(Query.of(query, storedEvents::sizes));
     } else if (message instanceof StreamCommand.GetInfo ask) {
-      return onQuestion(Question.of(ask));
+      return onQuery(Query.of(ask));
     } else if (message instanceof StreamCommand.GetVersion ask) {
-      return onQuestion(Question.of(ask));
+      return onQuery(Query.of(ask));
     } else if (message instanceof StreamCommand.Exists ask) {
-      return onQuestion(Question.of(ask));
+      return onQuery(Query.of(ask));
     } else if (message instanceof StreamCommand.Read read) {
-      return onQuestion(Question.of(read, storedEvents::read));
+      return onQuery(Query.of(read, storedEvents::read));
     } else if (message instanceof AdvisoryLock.Request request) {
       lock().request(request);
       return this;
@@ -244,9 +244,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
       return enqueue(PendingAppend.of(batch, stamp));
     } else if (message instanceof StreamCommand.Prepare prepare) {
       var reservedTo = attempt == null ? null : attempt.reservedTo();
-      TransactionPart part =
-          new TransactionPart(prepare, getContext().getSelf().narrow(), reservedTo);
-      return enqueue(PendingAppend.of(prepare, stamp, part));
+      Participant participant =
+          new Participant(prepare, getContext().getSelf().narrow(), reservedTo);
+      return enqueue(PendingAppend.of(prepare, stamp, participant));
     } else if (message instanceof StreamCommand.Change change) {
       return enqueue(new PendingChange(change, stamp));
     }
@@ -304,11 +304,11 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return this;
   }
 
-  private Behavior<Object> onQuestion(Question question) {
-    if (phase.knowsStream() && question.consistency() == ReadConsistency.OWNER) {
-      question.answer().accept(acknowledged);
+  private Behavior<Object> onQuery(Query query) {
+    if (phase.knowsStream() && query.consistency() == ReadConsistency.OWNER) {
+      query.answer().accept(acknowledged);
     } else {
-      questions.add(question);
+      queries.add(query);
     }
     return proceed();
   }
@@ -322,7 +322,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
    */
   private Behavior<Object> enter(StreamPhase reached) {
     phase = reached;
-    if ((phase instanceof Owning || phase instanceof Watching) && isRetentionDue()) {
+    if ((phase instanceof Owning || phase instanceof Observing) && isRetentionDue()) {
       phase = startRetention();
     }
     while (hasWork() && !awaitsAnswer() && !(phase instanceof CutOff)) {
@@ -334,11 +334,11 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   /** Whether a request is in flight, or the stream's previous actor has yet to stop. */
   private boolean awaitsAnswer() {
-    return phase instanceof Busy || phase instanceof Following;
+    return phase instanceof Busy || phase instanceof AwaitingPredecessor;
   }
 
   private boolean hasWork() {
-    return !pending.isEmpty() || !questions.isEmpty();
+    return !pending.isEmpty() || !queries.isEmpty();
   }
 
   /**
@@ -353,12 +353,12 @@ final class StreamEntity extends AbstractBehavior<Object> {
   /** Starts the next piece of work of an idle actor. */
   private StreamPhase next() {
     if (phase instanceof Owning owning) {
-      return serve(owning.hasLookedAhead());
+      return serve(owning.hasJustConfirmed());
     }
     // Another owner has taken the stream, and this node is on the losing side of a partition.
     boolean isLostToOtherSide = phase.isTaken() && environment.local().isCutOff();
     if (!isLostToOtherSide) {
-      return pending.isEmpty() ? look() : claim();
+      return pending.isEmpty() ? readState() : claim();
     } else if (environment.local().staysCutOff()) {
       // Do not take the stream back: that would disturb the side that survives the partition.
       refuseWaiting(CUT_OFF);
@@ -371,23 +371,23 @@ final class StreamEntity extends AbstractBehavior<Object> {
   /**
    * Starts the next request of an idle actor that owns its stream.
    */
-  private StreamPhase serve(boolean hasLookedAhead) {
+  private StreamPhase serve(boolean hasJustConfirmed) {
     assert stream.info().equals(acknowledged)
         : TRUE_ANSWERS.violated("commands are decided on the acknowledged state", streamId);
     PendingCommands.Pending first = pending.peek();
-    if (first instanceof PendingChange change && change.needsConfirmedTicket() && !hasLookedAhead) {
-      return lookAhead(); // A change has no id, so its retry relies on a confirmed version.
+    if (first instanceof PendingChange change && change.needsConfirmedTicket() && !hasJustConfirmed) {
+      return checkOwnership(); // A change has no id, so its retry relies on a confirmed version.
     }
     Admission.Verdict verdict = first == null ? Admission.Verdict.DECIDE : admit(first);
     if (verdict == Admission.Verdict.RETURN) { // Its ticket is missing or outdated.
       requireNonNull(pending.poll())
           .answer(new AttemptReply.Returned(admission.ticket(acknowledged)));
-      return new Owning(/* hasLookedAhead= */ false);
+      return new Owning(/* hasJustConfirmed= */ false);
     } else if (verdict == Admission.Verdict.CREATE_STREAM) { // Only an owner may execute a retry.
       return send(ChangeInFlight.creation(stream));
-    } else if (first != null && !hasLookedAhead && environment.local().isCutOff()) {
+    } else if (first != null && !hasJustConfirmed && environment.local().isCutOff()) {
       // Another node may have taken the stream. A write would then end with an unknown outcome.
-      return lookAhead();
+      return checkOwnership();
     } else if (first instanceof PendingChange change) {
       pending.poll();
       return send(ChangeInFlight.of(change, stream));
@@ -398,8 +398,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
   /**
    * Checks that this node still owns the stream, by sending a write without events.
    */
-  private Writing lookAhead() {
-    return new Writing(send(takeGroup(append -> false)).request(), /* looksAhead= */ true);
+  private Writing checkOwnership() {
+    return new Writing(send(takeGroup(append -> false)).request(), /* isOwnershipCheck= */ true);
   }
 
   private Admission.Verdict admit(PendingCommands.Pending command) {
@@ -411,12 +411,12 @@ final class StreamEntity extends AbstractBehavior<Object> {
     assert !(phase instanceof Busy)
         : TRUE_ANSWERS.violated("one request is in flight at a time", streamId);
     timer.start();
-    return questions.ask(); // Its success will answer the queries that wait now.
+    return queries.ask(); // Its success will answer the queries that wait now.
   }
 
-  private Looking look() {
-    journal.look(beginRequest());
-    return new Looking(phase.knowsStream(), phase.isTaken());
+  private ReadingState readState() {
+    journal.readState(beginRequest());
+    return new ReadingState(phase.knowsStream(), phase.isTaken());
   }
 
   private Claiming claim() {
@@ -481,7 +481,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
       // The state will not change, so waiting readers may start to read their events now.
       previews.showAcknowledged(acknowledged, storedEvents.sizes());
     }
-    return new Writing(request, /* looksAhead= */ false);
+    return new Writing(request, /* isOwnershipCheck= */ false);
   }
 
   /**
@@ -536,10 +536,10 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (expired.more() && hasWork() && retention.yieldsToCommands()) {
       return phase;
     }
-    if (expired.more() || phase instanceof Watching) {
+    if (expired.more() || phase instanceof Observing) {
       retention.searchAgain(); // For the next page, or to delete after the claim.
     }
-    return phase instanceof Watching ? claim() : send(ChangeInFlight.deletion(deleteTo, stream));
+    return phase instanceof Observing ? claim() : send(ChangeInFlight.deletion(deleteTo, stream));
   }
 
   private StreamPhase afterAnswer(OwnerAnswer answer) {
@@ -554,13 +554,13 @@ final class StreamEntity extends AbstractBehavior<Object> {
       }
       return afterWrite(writing);
     } else if (answer instanceof OwnerAnswer.OfActor foreign) {
-      StreamPhase loaded = afterLoading(foreign.state(), new Owning(/* hasLookedAhead= */ false));
+      StreamPhase loaded = afterLoading(foreign.state(), new Owning(/* hasJustConfirmed= */ false));
       stream.setOfActor();
       return loaded;
     }
     return answer instanceof OwnerAnswer.Seen seen
-        ? afterLoading(seen.state(), new Watching())
-        : afterLoading((OwnerAnswer.State) answer, new Owning(/* hasLookedAhead= */ false));
+        ? afterLoading(seen.state(), new Observing())
+        : afterLoading((OwnerAnswer.State) answer, new Owning(/* hasJustConfirmed= */ false));
   }
 
   private StreamPhase afterWrite(Writing writing) {
@@ -570,12 +570,12 @@ final class StreamEntity extends AbstractBehavior<Object> {
         : TRUE_ANSWERS.violated("a write takes no answer back", streamId);
     request.succeed();
     updateAdmission(request);
-    pending.endContest(); // No other node has taken the stream.
+    pending.resetRequeueLimit(); // No other node has taken the stream.
     acknowledge();
     // A deletion may have freed the id of a persistent actor, which only the journal can tell.
     return stream.isOfActor() && request instanceof ChangeInFlight
         ? new Unloaded(/* isTaken= */ false)
-        : new Owning(writing.looksAhead());
+        : new Owning(writing.isOwnershipCheck());
   }
 
   private void updateAdmission(InFlight request) {
@@ -605,7 +605,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     storedEvents.setSizes(found.sizes());
     boolean isBlank = found.highestSequenceNr() == 0 && found.properties() == null;
     // An owner continues the term of its evicted predecessor, so issued tickets stay valid.
-    OpenTerms.Term ofPrevious = environment.terms().take(streamId);
+    InheritedTerms.Term ofPrevious = environment.terms().take(streamId);
     admission.recovered(isBlank, found.epoch(), loaded instanceof Owning ? ofPrevious : null);
     if (isBlank && pending.isEmpty() && shard != null) {
       // Clients can query any number of absent streams, so their actors must not pile up.
@@ -617,7 +617,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private void acknowledge() {
     acknowledged = stream.info();
-    questions.answer(acknowledged);
+    queries.answer(acknowledged);
   }
 
   /** Forgets the stream's state, which only the journal knows now. */
@@ -655,10 +655,10 @@ final class StreamEntity extends AbstractBehavior<Object> {
       // Queue the commands again, for after the recovery. Two live nodes could take the stream from
       // each other for ever, so requeue() limits this.
       List<PendingCommands.Pending> withoutEffect = request.withdraw(reply, nothingStored);
-      pending.decideAnew(withoutEffect, nothingStored ? reply : InFlight.NOT_CONFIRMED);
+      pending.requeue(withoutEffect, nothingStored ? reply : InFlight.NOT_CONFIRMED);
     } else {
       request.fail(reply);
-      pending.endContest();
+      pending.resetRequeueLimit();
     }
     if (isTaken || !nothingStored) {
       keepEventsForRetries();
@@ -668,12 +668,12 @@ final class StreamEntity extends AbstractBehavior<Object> {
     // to trigger that. Reading the state does it, unless another node has. Otherwise all these
     // claims would pile up until the node shuts down.
     boolean isAborted = nothingStored && request instanceof AppendGroup group && group.isPrepared();
-    return isAborted && !hasWork() ? look() : phase;
+    return isAborted && !hasWork() ? readState() : phase;
   }
 
   private void refuseWaiting(StreamReply.ToAny refusal) {
     pending.drain(command -> command.refuse(refusal));
-    questions.refuse(refusal);
+    queries.refuse(refusal);
   }
 
   private Behavior<Object> onTimer() {

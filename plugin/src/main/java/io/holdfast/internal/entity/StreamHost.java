@@ -6,9 +6,9 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.internal.async.Clocks;
-import io.holdfast.internal.attempt.Doubts;
-import io.holdfast.internal.attempt.OpenTerms;
 import io.holdfast.internal.failover.FailedOverMembers;
+import io.holdfast.internal.attempt.UnresolvedTerms;
+import io.holdfast.internal.attempt.InheritedTerms;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.failover.Handoffs;
 import io.holdfast.internal.fitness.Agreement;
@@ -145,7 +145,7 @@ public final class StreamHost {
             agreement,
             failover,
             new ReplyDelivery(system.dispatchers().lookup(DISPATCHER), system.executionContext()),
-            new Doubts(MAX_UNANSWERED_STREAMS),
+            new UnresolvedTerms(MAX_UNANSWERED_STREAMS),
             settings.appendTimeout(),
             system.scheduler(),
             Clocks.of(InstantSource.system(), system.executionContext()));
@@ -153,7 +153,7 @@ public final class StreamHost {
 
   /** The objects that the actors of all streams on this node share. */
   private StreamEntity.Environment environment(ActorRef journal, StreamReader reader) {
-    OpenTerms termsOfEvictedActors = new OpenTerms(settings.appendTimeout(), System::nanoTime);
+    InheritedTerms termsOfEvictedActors = new InheritedTerms(settings.appendTimeout(), System::nanoTime);
     CallQueue journalRequests = newQueue();
     return new StreamEntity.Environment(
         settings,

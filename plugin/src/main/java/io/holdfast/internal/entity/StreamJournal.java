@@ -53,8 +53,8 @@ final class StreamJournal {
   }
 
   /** Asks for the stream's state, without taking the stream if that can be avoided. */
-  void look(Previews previews) {
-    send(new OwnerRequest.Look(streamId, begin(), previews, self), /* bytes= */ 0);
+  void readState(Previews previews) {
+    send(new OwnerRequest.ReadState(streamId, begin(), previews, self), /* bytes= */ 0);
   }
 
   void change(StreamState.Effect effect) {
@@ -78,14 +78,14 @@ final class StreamJournal {
    * Reserves the stream for a transaction until the commit or abort. With events, it writes them after {@code version}, and succeeds only after a commit. Without events, it only keeps the stream unchanged, and succeeds after an abort, too.
    */
   void takePart(
-      long version, List<RecordedEvent> events, TransactionPart part, Duration decisionTimeout) {
+      long version, List<RecordedEvent> events, Participant participant, Duration decisionTimeout) {
     int correlation = begin();
     CompletableFuture<Done> ownTurn = turn;
-    UUID id = requireNonNull(part.transaction(), "transaction");
+    UUID id = requireNonNull(participant.transaction(), "transaction");
     Supplier<CompletionStage<Boolean>> onPrepared =
         () -> {
           ownTurn.complete(Done.done()); // The transaction's other streams may need the turn.
-          return part.prepared(decisionTimeout); // Votes, and awaits the decision.
+          return participant.prepared(decisionTimeout); // Votes, and awaits the decision.
         };
     send(
         new OwnerRequest.TakePart(streamId, correlation, version, events, id, onPrepared, self),

@@ -40,7 +40,7 @@ sealed interface StreamPhase {
   }
 
   /** The stream's previous actor on this node still runs. */
-  record Following() implements StreamPhase {}
+  record AwaitingPredecessor() implements StreamPhase {}
 
   /** Only the journal knows the stream's version. */
   record Unloaded(boolean isTaken) implements StreamPhase {}
@@ -51,12 +51,12 @@ sealed interface StreamPhase {
   record CutOff() implements StreamPhase {}
 
   /** The journal reads the stream's state for queries. */
-  record Looking(boolean knowsStream, boolean isTaken) implements Busy {}
+  record ReadingState(boolean knowsStream, boolean isTaken) implements Busy {}
 
   /**
    * Idle without ownership. Each linearizable query needs another read of the state.
    */
-  record Watching() implements Loaded {}
+  record Observing() implements Loaded {}
 
   /** The journal takes the stream over. */
   record Claiming(boolean knowsStream, boolean isTaken) implements Busy {}
@@ -64,10 +64,10 @@ sealed interface StreamPhase {
   /**
    * Idle as the owner. {@code hasJustConfirmed} if the last request only checked the ownership.
    */
-  record Owning(boolean hasLookedAhead) implements Loaded {}
+  record Owning(boolean hasJustConfirmed) implements Loaded {}
 
   /** A write or change is in flight, or a check that this node still owns the stream. */
-  record Writing(InFlight request, boolean looksAhead) implements Busy, Loaded {}
+  record Writing(InFlight request, boolean isOwnershipCheck) implements Busy, Loaded {}
 
   /**
    * The actor reads the ids of recent events, or looks for expired events.

@@ -13,12 +13,12 @@ import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.AttemptSender;
-import io.holdfast.internal.attempt.AttemptSender.Wanted;
+import io.holdfast.internal.attempt.AttemptSender.UsableTickets;
 import io.holdfast.internal.attempt.Call;
-import io.holdfast.internal.attempt.Doubts;
+import io.holdfast.internal.attempt.UnresolvedTerms;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
-import io.holdfast.internal.attempt.Unanswered;
+import io.holdfast.internal.attempt.UnansweredAttempts;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.failover.Handoffs;
 import io.holdfast.internal.failover.OpenRequests.Request;
@@ -70,18 +70,18 @@ final class StreamRequests {
       Call call,
       int events,
       boolean writes,
-      Wanted ticket,
-      Consumer<Ticket> mayAct,
+      UsableTickets ticket,
+      Consumer<Ticket> onUncertain,
       @Nullable Duration probeTimeout,
       Consumer<Object> late,
       @Nullable ActorRef<AttemptReply.Reserved> reservedTo) {
-    Write(Call call, int events, boolean writes, Wanted ticket, Consumer<Ticket> mayAct) {
+    Write(Call call, int events, boolean writes, UsableTickets ticket, Consumer<Ticket> onUncertain) {
       this(
           call,
           events,
           writes,
           ticket,
-          mayAct,
+          onUncertain,
           /* probeTimeout= */ null,
           /* late= */ reply -> {},
           /* reservedTo= */ null);
@@ -99,7 +99,7 @@ final class StreamRequests {
   private final Agreement agreement;
   private final Failover failover;
   private final ReplyDelivery replies;
-  private final Doubts doubts;
+  private final UnresolvedTerms unresolved;
   private final AttemptSender attempts;
   private final Scheduler scheduler;
   private final Clocks clocks;
@@ -115,7 +115,7 @@ final class StreamRequests {
       Agreement agreement,
       Failover failover,
       ReplyDelivery replies,
-      Doubts doubts,
+      UnresolvedTerms unresolved,
       Duration ticketAge,
       Scheduler scheduler,
       Clocks clocks) {
@@ -124,8 +124,8 @@ final class StreamRequests {
     this.agreement = agreement;
     this.failover = failover;
     this.replies = replies;
-    this.doubts = doubts;
-    this.attempts = new AttemptSender(doubts, ticketAge, clocks.nanoTime());
+    this.unresolved = unresolved;
+    this.attempts = new AttemptSender(unresolved, ticketAge, clocks.nanoTime());
     this.scheduler = scheduler;
     this.clocks = clocks;
   }
@@ -138,11 +138,11 @@ final class StreamRequests {
       ReadConsistency consistency,
       Duration timeout,
       @Nullable ActorRef<SizedQuery.Answer> previewTo) {
-    if (consistency == ReadConsistency.OWNER || !attempts.isInDoubt(streamId)) {
+    if (consistency == ReadConsistency.OWNER || !attempts.hasUnresolvedAttempt(streamId)) {
       return askForState(streamId, consistency, timeout, previewTo);
     }
     long deadline = System.nanoTime() + timeout.toNanos();
-    return endDoubt(streamId, timeout)
+    return resolveUnknownWrites(streamId, timeout)
         .thenCompose(
             reply ->
                 reply instanceof StreamReply.Appended
@@ -279,7 +279,7 @@ final class StreamRequests {
               () -> askOnRoute(request, message, write.probeTimeout(), timeLeft(deadline)),
               reply -> onReply(request, sent, write, reply));
         };
-    Unanswered earlier = write.call().unanswered(streamId);
+    UnansweredAttempts earlier = write.call().unanswered(streamId);
     AttemptSender.Entry entry =
         attempts.open(streamId, earlier, write.ticket(), write.writes(), sendStamped);
     if (!entry.wasSent()) {
@@ -301,7 +301,7 @@ final class StreamRequests {
     Optional<Ticket> usedTicket = entry.close(reply, write.events());
     boolean isUnanswered = reply == null || reply instanceof StreamReply.Unknown;
     if (isUnanswered || reply instanceof StreamReply.Prepared) {
-      usedTicket.ifPresent(write.mayAct());
+      usedTicket.ifPresent(write.onUncertain());
     }
     if (isUnanswered && hasOldNodes) {
       write.call().addEarlierRelease(); // Such a node may store it without a ticket.
@@ -321,14 +321,14 @@ final class StreamRequests {
   /**
    * Makes sure that none of this node's unanswered writes to the stream can take effect later. It sends an empty append, which invalidates their tickets as any attempt does. The append declares its ids as newly generated, so that the stream loads no ids to look for duplicates.
    */
-  private CompletableFuture<StreamReply.ToAppend> endDoubt(String streamId, Duration timeout) {
+  private CompletableFuture<StreamReply.ToAppend> resolveUnknownWrites(String streamId, Duration timeout) {
     return attempt(
         streamId,
         StreamReply.ToAppend.class,
         replyTo ->
             new StreamCommand.AppendBatch(
                 List.of(), ExpectedVersion.any(), /* idsDrawnAt= */ OptionalLong.of(0), replyTo),
-        new Write(new Call(), /* events= */ 0, /* writes= */ false, Wanted.ANY, ticket -> {}),
+        new Write(new Call(), /* events= */ 0, /* writes= */ false, UsableTickets.ANY, ticket -> {}),
         timeout);
   }
 
@@ -336,12 +336,12 @@ final class StreamRequests {
    * The node can remember only so many writes of unknown outcome. When it has many, this resolves those of one stream in the background. At the limit, it returns the reason to refuse the write.
    */
   private Optional<String> makeRoom(String streamId, Duration timeout) {
-    Optional<String> streamToEnd = doubts.surplus(streamId);
+    Optional<String> streamToEnd = unresolved.streamToResolve(streamId);
     if (streamToEnd.isPresent() && endings.tryAcquire()) {
       var unused =
-          endDoubt(streamToEnd.get(), timeout).whenComplete((reply, failure) -> endings.release());
+          resolveUnknownWrites(streamToEnd.get(), timeout).whenComplete((reply, failure) -> endings.release());
     }
-    return doubts.refusal(streamId);
+    return unresolved.refusal(streamId);
   }
 
   private static Duration timeLeft(long deadlineNanos) {
@@ -377,9 +377,9 @@ final class StreamRequests {
         timeout,
         () ->
             access
-                .decided()
+                .whenOpenOrRefused()
                 .thenCompose(
-                    decided ->
+                    whenOpenOrRefused ->
                         access.isOpen()
                             ? whenAdmitted(type, timeout, send)
                             : unavailable(type, access.reason())));

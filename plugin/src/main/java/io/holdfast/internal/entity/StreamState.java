@@ -280,7 +280,7 @@ public final class StreamState {
     StreamReply.ToAppend refusal =
         properties.closed()
             ? new StreamReply.Closed()
-            : Duplicates.standsAt(id, storedAt, expected, version);
+            : Duplicates.idConflictAt(id, storedAt, expected, version);
     long first = storedAt - indexInAppend; // where an earlier attempt would have begun
     // With an exact version that is still met, the append cannot have been stored before.
     boolean mayBeRetry = first >= 1 && !(expected instanceof ExpectedVersion.Exactly);

@@ -114,7 +114,7 @@ record DecodedStreams(
 
   /** The stream without the events that were deleted while the page was read. */
   private static StreamReply.Info afterRead(StreamReply.Info info, StreamReader.Page page) {
-    long deletedTo = Math.min(page.goneTo(), info.version());
+    long deletedTo = Math.min(page.foundDeletedTo(), info.version());
     return deletedTo <= info.deletedTo()
         ? info
         : new StreamReply.Info(

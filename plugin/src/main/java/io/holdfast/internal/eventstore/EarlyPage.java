@@ -26,7 +26,7 @@ final class EarlyPage {
   /**
    * The memory, in bytes per JVM, for pages that wait for their answers. It is separate from the node's budget for reads, because the answers may need that budget. If it is used up, pages are not read early.
    */
-  private static final Semaphore ROOM =
+  private static final Semaphore FREE_BYTES =
       new Semaphore((int) Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 64));
 
   private record Begun(StreamReply.Info state, CompletableFuture<Page> page, int bytes) {}
@@ -56,7 +56,7 @@ final class EarlyPage {
       return;
     }
     int bytes = mostBytes(range);
-    if (ROOM.tryAcquire(bytes)) {
+    if (FREE_BYTES.tryAcquire(bytes)) {
       begun = new Begun(preview.info(), completedFuture(range).thenCompose(read), bytes);
     }
   }
@@ -96,7 +96,7 @@ final class EarlyPage {
   private synchronized void endWait() {
     isAnswered = true;
     if (begun != null) {
-      ROOM.release(begun.bytes());
+      FREE_BYTES.release(begun.bytes());
     }
   }
 

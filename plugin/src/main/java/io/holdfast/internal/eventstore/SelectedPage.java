@@ -68,7 +68,7 @@ final class SelectedPage {
   }
 
   private CompletionStage<Page> addAndGoOn(EventCodec withKeys, Page page, Range range, int count) {
-    deletedTo = Math.max(deletedTo, page.goneTo());
+    deletedTo = Math.max(deletedTo, page.foundDeletedTo());
     boolean hasUnwanted = false;
     for (VersionedEvent event : page.events()) {
       if (events.size() == limit) {

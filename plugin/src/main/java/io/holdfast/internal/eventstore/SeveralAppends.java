@@ -92,7 +92,7 @@ record SeveralAppends(StreamAppends appends) {
         parts.stream().flatMap(p -> p.events().stream()).mapToLong(EventData::sizeInBytes).sum();
     Try noneAnswered = new Try(UUID.randomUUID(), Map.of());
     AtomicReference<Try> lastTry = new AtomicReference<>(noneAnswered);
-    Moment began = appends.attempts().clocks().now();
+    Moment began = appends.retries().clocks().now();
     RetryUntilCertain.Request<StreamReply.ToAppend> tryOnce =
         (call, repeated) ->
             tryUntilAnswered(parts, /* freshIds= */ generatedIds && !repeated, call, began)
@@ -104,7 +104,7 @@ record SeveralAppends(StreamAppends appends) {
     String firstStream = parts.get(0).streamId();
     // The two lambdas only widen the types of the replies that the retry loop makes itself.
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
-            firstStream, bytes, tryOnce, unknown -> unknown, unsent -> unsent, appends.attempts())
+            firstStream, bytes, tryOnce, unknown -> unknown, unsent -> unsent, appends.retries())
         .thenApply(
             answer -> {
               Try last = requireNonNull(lastTry.get());
@@ -120,7 +120,7 @@ record SeveralAppends(StreamAppends appends) {
    */
   private CompletionStage<Try> tryUntilAnswered(
       List<Part> parts, boolean freshIds, Call call, Moment began) {
-    RetryWindow window = appends.attempts();
+    RetryWindow window = appends.retries();
     return new RepeatedAppends(window.streams(), appends.codec(), call)
         .appendAll(parts, freshIds)
         .thenCompose(

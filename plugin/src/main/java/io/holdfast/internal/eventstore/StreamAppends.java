@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * The caller's side of an append to one stream. It validates and serializes the events, sends them to the stream's actor, retries until the outcome is certain or the time is up, and converts the reply to an {@link AppendOutcome}.
  *
  * <p>Event ids serve as idempotency keys: the stream recognizes a retry by them. Ids are <em>fresh</em> in the first attempt of the call that generated them. They cannot be stored yet, so the stream may skip its search for duplicates. Thread-safe.
- * @param attempts the streams to send to, and the time that is left for retries
+ * @param retries the streams to send to, and the time that is left for retries
  * @param measurements {@code null} if nothing is measured
  */
 record StreamAppends(
-    RetryWindow attempts,
+    RetryWindow retries,
     EventCodec codec,
     StreamLimits limits,
     @Nullable Measurements measurements) {
@@ -59,13 +59,13 @@ record StreamAppends(
       List<? extends NewEvent<?>> events,
       Function<StreamAppends, CompletionStage<T>> append,
       Function<EventStoreException, T> refused) {
-    Optional<StreamReply.Overloaded> full = attempts.streams().calls().refuseIfFull();
+    Optional<StreamReply.Overloaded> full = retries.streams().calls().refuseIfFull();
     if (full.isPresent()) {
       return CompletableFuture.completedFuture(refused.apply(Refusals.of(streamId, full.get())));
     } else if (codec.encryption() == null) {
       return append.apply(this);
     }
-    Moment began = attempts.clocks().now();
+    Moment began = retries.clocks().now();
     CompletableFuture<EventCodec> loading;
     try {
       loading = codec.toEncode(streamId, events).toCompletableFuture(); // Loads the keys.
@@ -74,13 +74,13 @@ record StreamAppends(
     }
     String late = "the keys of their subjects were not read in time";
     Runnable giveUp = () -> loading.completeExceptionally(new TimeoutException(late));
-    attempts.clocks().onTimeout(loading, attempts.timeout(), giveUp);
+    retries.clocks().onTimeout(loading, retries.timeout(), giveUp);
     return loading
         .handle(
             (ready, failure) ->
                 failure == null
                     ? append.apply(
-                        new StreamAppends(attempts.since(began), ready, limits, measurements))
+                        new StreamAppends(retries.since(began), ready, limits, measurements))
                     : CompletableFuture.completedFuture(
                         refused.apply(Refusals.notEncrypted(streamId, failure))))
         .thenCompose(Function.identity());
@@ -103,11 +103,11 @@ record StreamAppends(
     // duplicate whose payload is equal but was serialized to other bytes.
     RetryUntilCertain.Request<StreamReply.ToAppend> sendAttempt =
         (call, isRetry) ->
-            new RepeatedAppends(attempts.streams(), codec, call)
+            new RepeatedAppends(retries.streams(), codec, call)
                 .append(streamId, data, expectedVersion, /* freshIds= */ generatedIds && !isRetry);
     // Both kinds of failure are valid replies to an append, so they need no conversion.
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
-            streamId, bytes, sendAttempt, unknown -> unknown, unsent -> unsent, attempts)
+            streamId, bytes, sendAttempt, unknown -> unknown, unsent -> unsent, retries)
         .thenApply(answer -> outcome(streamId, events, data, null, generatedIds, answer.reply()))
         .thenApply(outcome -> ended(outcome, beganNanos));
   }

@@ -118,10 +118,10 @@ final class StreamEventStore implements EventStore {
             : callTimeout;
     // Without withTimeout, the caller also waits for the reply to the last attempt.
     Duration answerWithin = callTimeout == null ? null : appendTimeout;
-    RetryWindow attempts = new RetryWindow(streams, clocks, appendTimeout, answerWithin);
-    this.appends = new StreamAppends(attempts, codec, limits, measurements);
+    RetryWindow retries = new RetryWindow(streams, clocks, appendTimeout, answerWithin);
+    this.appends = new StreamAppends(retries, codec, limits, measurements);
     this.severalAppends = new SeveralAppends(appends);
-    this.changes = new StreamChanges(attempts);
+    this.changes = new StreamChanges(retries);
     this.infos = new StreamInfos(streams);
     this.snapshots = new Snapshots(streams, codec, limits);
     this.typeChanges = List.copyOf(codec.serializer().typeChanges());
@@ -207,7 +207,7 @@ final class StreamEventStore implements EventStore {
    */
   private StreamAppends appendsWithin(EventCodec caching, Duration left) {
     StreamEventStore view = left.equals(appendTimeout) ? this : within(left);
-    return new StreamAppends(view.appends.attempts(), caching, limits, measurements);
+    return new StreamAppends(view.appends.retries(), caching, limits, measurements);
   }
 
   /** Views of one store are equal, whatever their timeouts, so they share their subscriptions. */

@@ -51,7 +51,7 @@ import io.holdfast.internal.feed.states.StateReads;
 import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.feed.verdicts.EntryVerdicts;
 import io.holdfast.internal.metrics.Measurements;
-import io.holdfast.internal.notifications.HintReceiver;
+import io.holdfast.internal.notifications.NotificationReceiver;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;
 import java.time.Instant;
@@ -151,7 +151,7 @@ public final class Feed {
    */
   public static void notifyOfRows(LogCache logs, ActorSystem system, CassandraStorage storage) {
     storage.onLogRow(logs::written);
-    logs.firstReader().thenRun(() -> HintReceiver.start(system, storage.keyspace(), logs::hinted));
+    logs.firstReader().thenRun(() -> NotificationReceiver.start(system, storage.keyspace(), logs::notified));
   }
 
   private void forgetCopies() {

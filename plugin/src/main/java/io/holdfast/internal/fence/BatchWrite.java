@@ -10,7 +10,7 @@ import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.writerlog.BatchCopy;
-import io.holdfast.internal.writerlog.CommitLog;
+import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.internal.writerlog.CopyPlace;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.StoredBatch;
@@ -58,7 +58,7 @@ final class BatchWrite<R> {
   private final Bidding bidding;
   private final RowChange change;
   private final Fence fence;
-  private final CommitLog log;
+  private final WriterLog log;
   private final int maxBatchSize;
   private final PreparedParts prepared = new PreparedParts();
 
@@ -68,7 +68,7 @@ final class BatchWrite<R> {
       Bidding bidding,
       RowChange change,
       Fence fence,
-      CommitLog log,
+      WriterLog log,
       WriterSettings settings) {
     this.storage = storage;
     this.writer = writer;

@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StreamTakenException;
-import io.holdfast.internal.writerlog.CommitLog;
+import io.holdfast.internal.writerlog.WriterLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -28,9 +28,9 @@ final class Bidding {
   private final FenceStorage<?> storage;
   private final UUID writer;
   private final Epochs epochs;
-  private final CommitLog log;
+  private final WriterLog log;
 
-  Bidding(FenceStorage<?> storage, UUID writer, Clocks clocks, CommitLog log) {
+  Bidding(FenceStorage<?> storage, UUID writer, Clocks clocks, WriterLog log) {
     this.storage = storage;
     this.writer = writer;
     this.log = log;
@@ -68,18 +68,18 @@ final class Bidding {
     StreamOwnership expected = StreamOwnership.afterBids(before, List.of(bid));
     return storage
         .announce(id, bid) // Stores the bid, and tells whether nodes of older releases may run.
-        .thenCompose(olderBuildsMayRun -> readOutcome(id, expected, olderBuildsMayRun));
+        .thenCompose(olderReleasesMayRun -> readOutcome(id, expected, olderReleasesMayRun));
   }
 
   /** The bid has won if the row is as expected, which means that nothing else has changed it. */
   private CompletionStage<Outcome> readOutcome(
-      String id, StreamOwnership expected, boolean olderBuildsMayRun) {
+      String id, StreamOwnership expected, boolean olderReleasesMayRun) {
     return storage
         .readOwnership(id)
         .thenCompose(
             row ->
                 row.equals(Optional.of(expected))
-                    ? win(id, expected, olderBuildsMayRun).thenApply(won -> new Outcome(won, row))
+                    ? win(id, expected, olderReleasesMayRun).thenApply(won -> new Outcome(won, row))
                     : completedFuture(new Outcome(Optional.empty(), row)));
   }
 
@@ -87,8 +87,8 @@ final class Bidding {
    * Older releases ignore bids. If they may run, a conditional write must store the winner.
    */
   private CompletionStage<Optional<Tenure>> win(
-      String id, StreamOwnership row, boolean olderBuildsMayRun) {
-    return olderBuildsMayRun
+      String id, StreamOwnership row, boolean olderReleasesMayRun) {
+    return olderReleasesMayRun
         ? storage
             .takeOwnership(id, row.takenBy(writer, row.epoch(), row.head()), row)
             .thenApply(taken -> taken ? Optional.of(Tenure.byClaim(row.epoch())) : Optional.empty())

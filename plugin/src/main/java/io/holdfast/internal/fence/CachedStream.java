@@ -229,9 +229,9 @@ final class CachedStream {
   }
 
   /** Empty if the stream is not in doubt, or if an operation on it waits or runs. */
-  synchronized Optional<Doubt> doubt() {
+  synchronized Optional<StreamInDoubt> doubt() {
     return lastOperation.isDone() && isInDoubt()
-        ? Optional.of(new Doubt(persistenceId, lastOperation)) // tells it from a later doubt
+        ? Optional.of(new StreamInDoubt(persistenceId, lastOperation)) // tells it from a later doubt
         : Optional.empty();
   }
 

@@ -8,7 +8,7 @@ import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StreamTakenException;
-import io.holdfast.internal.writerlog.CommitLog;
+import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogProof;
 import io.holdfast.internal.writerlog.LogProof.PreviousOwner;
@@ -62,7 +62,7 @@ final class Claim {
   private final LogProof proof;
   private final LogSearch logSearch;
   private final LostBatches losses;
-  private final CommitLog ownLog;
+  private final WriterLog ownLog;
   private final boolean hasFeed;
   private final WriterListener listener;
 
@@ -70,7 +70,7 @@ final class Claim {
       FenceStorage<?> storage,
       UUID writer,
       Clocks clocks,
-      CommitLog ownLog,
+      WriterLog ownLog,
       ColdStreams cold,
       Bidding bidding,
       WriterSettings settings,

@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
-import io.holdfast.internal.writerlog.CommitLog;
+import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.internal.writerlog.Seal;
 import java.util.List;
 import java.util.UUID;
@@ -45,11 +45,11 @@ final class Sealing {
   private final FenceStorage<?> storage;
   private final UUID writer;
   private final StreamCache cache;
-  private final CommitLog log;
+  private final WriterLog log;
   private final AtomicBoolean begun = new AtomicBoolean();
   private final CompletableFuture<Void> over = new CompletableFuture<>();
 
-  Sealing(FenceStorage<?> storage, UUID writer, StreamCache cache, CommitLog log) {
+  Sealing(FenceStorage<?> storage, UUID writer, StreamCache cache, WriterLog log) {
     this.storage = storage;
     this.writer = writer;
     this.cache = cache;

@@ -9,7 +9,7 @@ import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
-import io.holdfast.internal.writerlog.CommitLog;
+import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogProof;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class Writer<R> {
   private final FenceStorage<R> storage;
   private final WriterListener listener;
   private final StreamCache cache;
-  private final CommitLog log;
+  private final WriterLog log;
   private final StreamLoader loader;
   private final Fence fence;
   private final BatchWrite<R> batchWrite;
@@ -75,7 +75,7 @@ public final class Writer<R> {
     this.cache = new StreamCache(settings.cacheSize());
     this.fence = new Fence(storage, id, cache, clocks, settings, listener);
     this.log =
-        new CommitLog(
+        new WriterLog(
             storage,
             id,
             clocks,
@@ -388,7 +388,7 @@ public final class Writer<R> {
   }
 
   /** The streams in doubt that nobody is recovering. The feed may lack their last batches. */
-  public Set<Doubt> doubts() {
+  public Set<StreamInDoubt> doubts() {
     List<CachedStream> pinned = cache.pinned(); // The cache never drops a stream in doubt.
     return pinned.stream().flatMap(stream -> stream.doubt().stream()).collect(Collectors.toSet());
   }
@@ -436,7 +436,7 @@ public final class Writer<R> {
   }
 
   /** For tests. */
-  CommitLog log() {
+  WriterLog log() {
     return log;
   }
 

@@ -2,7 +2,7 @@
 package io.holdfast.internal.fence;
 
 import io.holdfast.internal.memory.HeapShare;
-import io.holdfast.internal.writerlog.CommitLog;
+import io.holdfast.internal.writerlog.WriterLog;
 import java.time.Duration;
 
 /**
@@ -40,7 +40,7 @@ public record WriterSettings(
         maxBatchSize,
         maxRememberedStreams,
         /* trustsSeals= */ true,
-        CommitLog.MIN_VOID_DELAY);
+        WriterLog.MIN_VOID_DELAY);
   }
 
   /** Only the default follows the heap. It cannot be "auto": programs may read it as a number. */

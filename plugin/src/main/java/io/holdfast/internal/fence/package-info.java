@@ -6,7 +6,7 @@
  *
  * <p>This is safe because a fence read that finds no revocation began before the revocation was stored. The rows written before that read were therefore stored before the claimer read the stream's end, so the claimer keeps them.
  *
- * <p>The writer records every batch in its {@link CommitLog} before it acknowledges the batch. A claim records those batches again that may be in no log. A writer that shuts down gracefully stores a <em>seal</em> ({@link Sealing}). Its streams, like new ones, can then be taken with a cheap <em>bid</em> ({@link Bidding}). {@link StreamLoader} chooses the way. {@link SettledReads} and {@link ColdStreams} read a stream without owning it.
+ * <p>The writer records every batch in its {@link WriterLog} before it acknowledges the batch. A claim records those batches again that may be in no log. A writer that shuts down gracefully stores a <em>seal</em> ({@link Sealing}). Its streams, like new ones, can then be taken with a cheap <em>bid</em> ({@link Bidding}). {@link StreamLoader} chooses the way. {@link SettledReads} and {@link ColdStreams} read a stream without owning it.
  *
  * <p>This package depends only on the writer log and on shared utilities: storage is {@link FenceStorage}, and time is {@link Clocks}. So the tests can search all interleavings of the production code.
  */
@@ -14,5 +14,5 @@
 package io.holdfast.internal.fence;
 
 import io.holdfast.internal.async.Clocks;
-import io.holdfast.internal.writerlog.CommitLog;
+import io.holdfast.internal.writerlog.WriterLog;
 import org.jspecify.annotations.NullMarked;

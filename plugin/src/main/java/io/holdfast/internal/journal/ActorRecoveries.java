@@ -158,8 +158,8 @@ public record ActorRecoveries(
                     .run(storage.readAhead(pages, use()), needed.max(), receiver)
                     .thenRun(
                         () -> {
-                          if (pages.goneTo() > 0) {
-                            throw deletedMeanwhile(needed, pages.goneTo());
+                          if (pages.foundDeletedTo() > 0) {
+                            throw deletedMeanwhile(needed, pages.foundDeletedTo());
                           }
                         }));
   }

@@ -25,13 +25,13 @@ public final class EventWrites {
   private final CurrentWriter writer;
   private final Authorship authorship;
   private final Measurements measurements;
-  private final WriterLog operatorLog;
+  private final OperatorLog operatorLog;
 
   EventWrites(
       CurrentWriter writer,
       Authorship authorship,
       Measurements measurements,
-      WriterLog operatorLog) {
+      OperatorLog operatorLog) {
     this.writer = writer;
     this.authorship = authorship;
     this.measurements = measurements;

@@ -7,7 +7,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.fence.Adoption;
-import io.holdfast.internal.fence.Doubt;
+import io.holdfast.internal.fence.StreamInDoubt;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.writerlog.SuspectedWriters;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The write of events 5–7 times out, but Cassandra stores them. The feed does not get them,
- *       and the writer lists the stream as a {@link Doubt}.
+ *       and the writer lists the stream as a {@link StreamInDoubt}.
  *   <li>Usually the actor recovers soon. That claims the stream, which logs or clears the batch.
  *   <li>If the doubt lasts for {@link SuspectedWriters#TIMEOUT}, or the writer ends, this class has
  *       an {@link Adoption} make the claim.
@@ -39,11 +39,11 @@ public final class FailedWriteAdoption {
   private final boolean hasFeed;
 
   @GuardedBy("this")
-  private final Map<Doubt, Moment> firstSeen = new HashMap<>();
+  private final Map<StreamInDoubt, Moment> firstSeen = new HashMap<>();
 
   /** The writer keeps a stream in doubt until it recovers it, also after an adoption. */
   @GuardedBy("this")
-  private final Set<Doubt> adopted = new HashSet<>();
+  private final Set<StreamInDoubt> adopted = new HashSet<>();
 
   @GuardedBy("this")
   private boolean isAdopting;
@@ -61,12 +61,12 @@ public final class FailedWriteAdoption {
     if (isAdopting) {
       return completedFuture(null);
     }
-    Set<Doubt> doubts = writer.doubts();
+    Set<StreamInDoubt> doubts = writer.doubts();
     firstSeen.keySet().retainAll(doubts);
     adopted.retainAll(doubts);
     Moment now = clocks.now();
-    List<Doubt> due = new ArrayList<>();
-    for (Doubt doubt : doubts) {
+    List<StreamInDoubt> due = new ArrayList<>();
+    for (StreamInDoubt doubt : doubts) {
       if (adopted.contains(doubt)) {
         continue;
       }
@@ -76,11 +76,11 @@ public final class FailedWriteAdoption {
       }
     }
     isAdopting = true;
-    return adopt(writer, due.stream().map(Doubt::persistenceId).toList())
+    return adopt(writer, due.stream().map(StreamInDoubt::persistenceId).toList())
         .whenComplete((done, failure) -> afterAdoption(due, failure));
   }
 
-  private synchronized void afterAdoption(List<Doubt> due, @Nullable Throwable failure) {
+  private synchronized void afterAdoption(List<StreamInDoubt> due, @Nullable Throwable failure) {
     isAdopting = false;
     due.forEach(firstSeen::remove); // After a failure, they wait for the whole timeout again.
     if (failure == null) {

@@ -13,7 +13,7 @@ import io.holdfast.internal.fence.Adoption;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.fitness.SnapshotOrigins;
 import io.holdfast.internal.metrics.Measurements;
-import io.holdfast.internal.notifications.HintSender;
+import io.holdfast.internal.notifications.NotificationSender;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.subscriptionstore.LogRetention;
 import io.holdfast.internal.writerlog.LogRow;
@@ -51,7 +51,7 @@ public record JournalParts(
     LogRetention retention = new LogRetention(storage, summarizer, sections);
     Measurements measurements = Measurements.get(system);
     EventMapper mapper = new EventMapper(system, clocks.wall());
-    WriterLog operatorLog = new WriterLog(clocks.nanoTime());
+    OperatorLog operatorLog = new OperatorLog(clocks.nanoTime());
     WriteRequests requests =
         new WriteRequests(journal.section("circuit-breaker"), system.scheduler(), clocks);
 
@@ -62,7 +62,7 @@ public record JournalParts(
             settings,
             measurements,
             operatorLog,
-            HintSender.start(context, storage.keyspace(), storage::setReadingNodes));
+            NotificationSender.start(context, storage.keyspace(), storage::setReadingNodes));
     FailedWriteAdoption adoption =
         new FailedWriteAdoption(clocks, writers::newAdoption, settings.feed());
     CurrentWriter writer =
@@ -110,7 +110,7 @@ public record JournalParts(
       Clocks clocks,
       JournalSettings settings,
       Measurements measurements,
-      WriterLog operatorLog,
+      OperatorLog operatorLog,
       BiConsumer<UUID, LogRow> hints) {
     Adoption newAdoption(Predicate<UUID> mayClaimFrom) {
       return new Adoption(storage, clocks, this::temporaryWriter, mayClaimFrom);

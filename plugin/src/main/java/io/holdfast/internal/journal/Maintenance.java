@@ -15,7 +15,7 @@ public record Maintenance(
     JournalSettings settings,
     CurrentWriter writer,
     WriteRequests requests,
-    WriterLog writerLog,
+    OperatorLog operatorLog,
     CassandraWatch watch,
     LogRetention retention,
     BackgroundSummaries summaries,
@@ -35,7 +35,7 @@ public record Maintenance(
 
   public void run() {
     requests.expire(); // fails the writes that have timed out
-    writerLog.sumUp(); // logs how many messages its rate limit has left out
+    operatorLog.logSuppressed(); // logs how many messages its rate limit has left out
     watch.maintain(); // checks Cassandra's quorum, clock and disks
     retention.maintain(); // deletes old rows of the writer logs
     summaries.maintain(); // summarizes the writer logs for selective readers
@@ -58,7 +58,7 @@ public record Maintenance(
   public void stop() {
     sweep.close();
     expiry.close();
-    writerLog.close();
+    operatorLog.close();
     writer.stop(/* answered= */ requests.close());
   }
 }

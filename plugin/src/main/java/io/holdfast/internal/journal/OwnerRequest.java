@@ -39,7 +39,7 @@ public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
   /**
    * Asks for the stream's current state without taking ownership. The answer is {@link OwnerAnswer.Seen}. If the state cannot be determined that way, this works like {@link Recover}.
    */
-  record Look(String persistenceId, long correlation, PreviewListener preview, ActorRef replyTo)
+  record ReadState(String persistenceId, long correlation, PreviewListener preview, ActorRef replyTo)
       implements OwnerRequest {}
 
   /**

@@ -77,8 +77,8 @@ public final class OwnerRequests {
       return current
           .use(writer -> writer.confirm(persistenceId))
           .thenApply(done -> new OwnerAnswer.Confirmed(request.correlation()));
-    } else if (request instanceof OwnerRequest.Look look) {
-      return look(look);
+    } else if (request instanceof OwnerRequest.ReadState readState) {
+      return readState(readState);
     } else if (request instanceof OwnerRequest.Change change) {
       return Stopwatch.start(measurements, TimedOperation.DELETION)
           .stopAfter(current.change(owner -> apply(change, owner)))
@@ -98,7 +98,7 @@ public final class OwnerRequests {
   }
 
   /** Reads the stream's state, if possible without taking the stream from its owner. */
-  private CompletionStage<OwnerAnswer> look(OwnerRequest.Look request) {
+  private CompletionStage<OwnerAnswer> readState(OwnerRequest.ReadState request) {
     OwnerRequest.PreviewListener listener = request.preview();
     Preview preview =
         new Preview(state -> listener.show(stateOf(request, state)), listener::confirm);

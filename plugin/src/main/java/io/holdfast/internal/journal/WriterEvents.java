@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 public final class WriterEvents implements WriterListener {
   private final UUID writer;
   private final Measurements measurements;
-  private final WriterLog lines;
+  private final OperatorLog lines;
   private final BiConsumer<UUID, LogRow> notifier;
 
   public WriterEvents(
-      UUID writer, Measurements measurements, WriterLog lines, BiConsumer<UUID, LogRow> notifier) {
+      UUID writer, Measurements measurements, OperatorLog lines, BiConsumer<UUID, LogRow> notifier) {
     this.writer = writer;
     this.measurements = measurements;
     this.lines = lines;

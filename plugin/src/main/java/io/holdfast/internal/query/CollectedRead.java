@@ -46,36 +46,36 @@ record CollectedRead(
                   Use.byNode(),
                   unsent.operation(),
                   unsent.need(),
-                  room -> readOn(pages, builders.get(), room, /* heldBefore= */ 0));
+                  reservation -> readOn(pages, builders.get(), reservation, /* heldBefore= */ 0));
             });
   }
 
   private CompletionStage<Page> readOn(
-      EventPages pages, PageBuilder result, Reservation room, long heldBefore) {
+      EventPages pages, PageBuilder result, Reservation reservation, long heldBefore) {
     return pages
-        .read(room.bytes() - heldBefore)
+        .read(reservation.bytes() - heldBefore)
         .thenComposeAsync(
             page -> {
               // Adds rows until the result is full.
               boolean wantsMore = page.rows().stream().allMatch(row -> result.add(events.of(row)));
               return wantsMore && pages.hasNext()
-                  ? growOrRestart(pages, result, room, heldBefore + page.heldBytes())
-                  : completedFuture(result.build(pages.goneTo())); // the last deleted event
+                  ? growOrRestart(pages, result, reservation, heldBefore + page.heldBytes())
+                  : completedFuture(result.build(pages.foundDeletedTo())); // the last deleted event
             },
             executor);
   }
 
   private CompletionStage<Page> growOrRestart(
-      EventPages pages, PageBuilder result, Reservation room, long held) {
+      EventPages pages, PageBuilder result, Reservation reservation, long held) {
     long forOneRow = pages.size().rowBytes();
-    long wanted = Math.max(room.bytes(), held + pages.next().need().most());
-    if (room.resize(new Need(held + forOneRow, wanted))) {
-      return readOn(pages, result, room, held);
+    long wanted = Math.max(reservation.bytes(), held + pages.next().need().most());
+    if (reservation.resize(new Need(held + forOneRow, wanted))) {
+      return readOn(pages, result, reservation, held);
     }
     // Release all and wait for more: up to a full result, but at least 1.5 times as much.
     long grown = Math.max(held + held / 2, Math.min(GROWTH * held, fullBytes));
-    return room.reserve(Need.of(forOneRow + grown))
+    return reservation.reserve(Need.of(forOneRow + grown))
         .thenCompose(admitted -> open.get())
-        .thenCompose(again -> readOn(again, builders.get(), room, /* heldBefore= */ 0));
+        .thenCompose(again -> readOn(again, builders.get(), reservation, /* heldBefore= */ 0));
   }
 }

@@ -60,10 +60,10 @@ public final class PageBuilder {
 
   /**
    * The page, without the events that were deleted during the read.
-   * @param goneTo events up to here are deleted; 0 for none
+   * @param foundDeletedTo events up to here are deleted; 0 for none
    */
-  Page build(long goneTo) {
-    List<VersionedEvent> kept = events.stream().filter(event -> event.version() > goneTo).toList();
-    return new Page(kept, continueFrom, goneTo);
+  Page build(long foundDeletedTo) {
+    List<VersionedEvent> kept = events.stream().filter(event -> event.version() > foundDeletedTo).toList();
+    return new Page(kept, continueFrom, foundDeletedTo);
   }
 }

@@ -126,9 +126,9 @@ public final class StreamReader implements StoredStreams {
   /**
    * Events from the beginning of a range.
    * @param continueFrom the next {@code fromVersion} (when reading backwards, the next {@code toVersion}); empty if the range has no more events
-   * @param goneTo events up to this version were found deleted during the read; 0 for none
+   * @param foundDeletedTo events up to this version were found deleted during the read; 0 for none
    */
-  public record Page(List<VersionedEvent> events, OptionalLong continueFrom, long goneTo) {}
+  public record Page(List<VersionedEvent> events, OptionalLong continueFrom, long foundDeletedTo) {}
 
   /** The versions of a stream, and the properties that its actor has stored. */
   public record Extent(long deletedTo, long version, @Nullable String properties) {}
@@ -253,7 +253,7 @@ public final class StreamReader implements StoredStreams {
         range.toVersion() > pageSize && range.toVersion() - pageSize >= range.fromVersion();
     return isLong && !range.reverse() && range.oldestMillis() != Long.MIN_VALUE
         ? storage.skipOlder(streamId, range.fromVersion(), range.toVersion(), range.oldestMillis())
-        : CompletableFuture.completedFuture(new Skipped(range.fromVersion(), /* goneTo= */ 0));
+        : CompletableFuture.completedFuture(new Skipped(range.fromVersion(), /* foundDeletedTo= */ 0));
   }
 
   private CompletionStage<Page> collect(
@@ -264,8 +264,8 @@ public final class StreamReader implements StoredStreams {
                 fill(streamId, range.from(skipped.next()), limit, maxBytes, sizeOf)
                     .thenApply(
                         page ->
-                            page.goneTo() < skipped.goneTo()
-                                ? new Page(page.events(), page.continueFrom(), skipped.goneTo())
+                            page.foundDeletedTo() < skipped.foundDeletedTo()
+                                ? new Page(page.events(), page.continueFrom(), skipped.foundDeletedTo())
                                 : page));
   }
 

@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks a row of the writer log from when it is sent until each of its batches is acknowledged or has failed. The row is then called decided. The next row publishes the indexes of the failed batches, {@code voided}, so that readers of the feed skip them.
  *
- * <p>A batch can be acknowledged only once this row and all earlier ones are stored, because readers stop at a gap. The lock of the {@link CommitLog} guards this object.
+ * <p>A batch can be acknowledged only once this row and all earlier ones are stored, because readers stop at a gap. The lock of the {@link WriterLog} guards this object.
  */
 final class OpenRow {
   LogRow row;
   final Moment made;
-  final List<Pending> waiting;
+  final List<PendingBatch> waiting;
   final Set<Integer> voided = new TreeSet<>();
   List<BatchPointer> publishedVoids = List.of(); // failed entries of earlier rows
   boolean stored;
 
   /** Whether this row and all earlier ones are stored, so that readers can reach it. */
-  boolean stands;
+  boolean isReachable;
 
   int undecided; // the number of waiting batches without an outcome
 
@@ -34,7 +34,7 @@ final class OpenRow {
   /** Why the last attempt to store the row has failed. */
   volatile @Nullable StorageException failure;
 
-  OpenRow(LogRow row, Moment made, List<Pending> waiting) {
+  OpenRow(LogRow row, Moment made, List<PendingBatch> waiting) {
     this.row = row;
     this.made = made;
     this.waiting = waiting;
@@ -44,7 +44,7 @@ final class OpenRow {
   /**
    * The batches that were logged in parallel with their events, which are not stored yet.
    */
-  List<Pending> awaitingRows() {
+  List<PendingBatch> awaitingRows() {
     return waiting.stream().filter(one -> one.awaitsRows && !one.decided).toList();
   }
 

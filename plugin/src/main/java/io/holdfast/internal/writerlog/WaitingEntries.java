@@ -13,24 +13,24 @@ import java.util.stream.Stream;
 final class WaitingEntries {
   private static final int MAX_ENTRIES = 1_000;
 
-  private final List<Pending> newBatches = new ArrayList<>();
-  private final List<Pending> adoptions = new ArrayList<>();
+  private final List<PendingBatch> newBatches = new ArrayList<>();
+  private final List<PendingBatch> adoptions = new ArrayList<>();
 
   /** How many of the first batches fit into a row; at least one. */
   static int fitting(List<LogEntry> batches) {
     return countFitting(
-        batches.stream().limit(MAX_ENTRIES).map(one -> new Pending(List.of(one))).toList());
+        batches.stream().limit(MAX_ENTRIES).map(one -> new PendingBatch(List.of(one))).toList());
   }
 
-  void add(Pending batch) {
+  void add(PendingBatch batch) {
     newBatches.add(batch);
   }
 
-  void addAdoption(Pending batches) {
+  void addAdoption(PendingBatch batches) {
     adoptions.add(batches);
   }
 
-  void remove(Pending batch) {
+  void remove(PendingBatch batch) {
     newBatches.remove(batch);
     adoptions.remove(batch);
   }
@@ -43,24 +43,24 @@ final class WaitingEntries {
     return !adoptions.isEmpty();
   }
 
-  List<Pending> all() {
+  List<PendingBatch> all() {
     return Stream.concat(newBatches.stream(), adoptions.stream()).toList();
   }
 
   /** Removes and returns the content of the next row. */
-  List<Pending> take() {
-    List<Pending> waiting = hasAdoptions() ? adoptions : newBatches;
-    List<Pending> first = waiting.subList(0, countFitting(waiting));
-    List<Pending> taken = List.copyOf(first);
+  List<PendingBatch> take() {
+    List<PendingBatch> waiting = hasAdoptions() ? adoptions : newBatches;
+    List<PendingBatch> first = waiting.subList(0, countFitting(waiting));
+    List<PendingBatch> taken = List.copyOf(first);
     first.clear();
     return taken;
   }
 
-  private static int countFitting(List<Pending> waiting) {
+  private static int countFitting(List<PendingBatch> waiting) {
     int count = 0;
     int entries = 0;
     long bytes = 0;
-    for (Pending next : waiting) {
+    for (PendingBatch next : waiting) {
       entries += next.entries.size();
       bytes += next.bytes;
       if (count > 0 && (entries > MAX_ENTRIES || bytes > LogRow.MAX_BYTES)) {

@@ -2,7 +2,7 @@
 /**
  * The writer log: every writer records its batches in order, and the feed reads these records. The guarantees for readers are in {@code docs/guide/feed.md}.
  *
- * <p><b>Writing.</b> A writer has one {@link CommitLog}, in rows ({@link LogRow}) of entries ({@link LogEntry}). Every batch is logged before it is acknowledged. The writer also has an entry in the list of all writers ({@link WriterList}), where readers find its log. It keeps that entry alive, and ends it together with the log ({@link WriterRegistration}).
+ * <p><b>Writing.</b> A writer has one {@link WriterLog}, in rows ({@link LogRow}) of entries ({@link LogEntry}). Every batch is logged before it is acknowledged. The writer also has an entry in the list of all writers ({@link WriterList}), where readers find its log. It keeps that entry alive, and ends it together with the log ({@link WriterRegistration}).
  *
  * <p><b>Taking a stream over.</b> The next owner of a stream finds out which of the stream's last batches are in no log that readers will read ({@link LogProof}), and logs them again.
  *

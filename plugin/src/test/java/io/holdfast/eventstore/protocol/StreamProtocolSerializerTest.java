@@ -20,7 +20,7 @@ import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
-import io.holdfast.internal.attempt.Unanswered;
+import io.holdfast.internal.attempt.UnansweredAttempts;
 import io.holdfast.internal.entity.AdvisoryLock;
 import io.holdfast.internal.entity.SizedQuery;
 import io.holdfast.internal.memory.SizeBound;
@@ -365,7 +365,7 @@ class StreamProtocolSerializerTest {
   /** So a node of an earlier release reads the command. */
   @Test
   void writesAnAttemptAsItsCommandWithOneMoreField() throws IOException {
-    Stamp stamp = new Stamp(7, new Unanswered(List.of(5L), 41), null);
+    Stamp stamp = new Stamp(7, new UnansweredAttempts(List.of(5L), 41), null);
     for (StreamMessage message : messages().values()) {
       String manifest = serializer.manifest(message);
       if (message instanceof StreamCommand command && manifest.matches("[ABCP].")) {
@@ -389,7 +389,7 @@ class StreamProtocolSerializerTest {
             .findFirst()
             .orElseThrow();
     Attempt attempt =
-        new Attempt(part, new Stamp(7, Unanswered.NONE, null), part.replyTo().unsafeUpcast());
+        new Attempt(part, new Stamp(7, UnansweredAttempts.NONE, null), part.replyTo().unsafeUpcast());
     assertThat(fields(attempt, "P1").get("stamp").get("reservedTo"))
         .isEqualTo(fields(part, "P1").get("replyTo"));
     assertThat(fields(new AttemptReply.Reserved(), "h1")).hasToString("{}");

@@ -20,19 +20,19 @@ class AttemptSenderTest {
   private record Sent(int number, AttemptSender.Entry entry, Stamp stamp) {}
 
   private final AtomicLong nanos = new AtomicLong();
-  private final Doubts doubts = new Doubts(4);
+  private final UnresolvedTerms unresolved = new UnresolvedTerms(4);
   private final AttemptSender outbox =
-      new AttemptSender(doubts, Duration.ofSeconds(30), nanos::get);
+      new AttemptSender(unresolved, Duration.ofSeconds(30), nanos::get);
   private final Deque<Sent> network = new ArrayDeque<>();
 
   private AttemptSender.Entry open(int number) {
-    return open(number, AttemptSender.Wanted.ANY);
+    return open(number, AttemptSender.UsableTickets.ANY);
   }
 
-  private AttemptSender.Entry open(int number, AttemptSender.Wanted wanted) {
+  private AttemptSender.Entry open(int number, AttemptSender.UsableTickets wanted) {
     return outbox.open(
         "s",
-        Unanswered.NONE,
+        UnansweredAttempts.NONE,
         wanted,
         true,
         (entry, stamp) -> network.add(new Sent(number, entry, stamp)));
@@ -51,7 +51,7 @@ class AttemptSenderTest {
       if (step == 0) {
         term++;
       } else if (step < 5 && opened < 2_000) {
-        open(opened++, step == 1 ? AttemptSender.Wanted.FRESH : AttemptSender.Wanted.ANY);
+        open(opened++, step == 1 ? AttemptSender.UsableTickets.FRESH : AttemptSender.UsableTickets.ANY);
       } else if (step < 32 && !network.isEmpty()) {
         Sent sent = network.remove();
         Ticket ticket = new Ticket(term, decided.size(), false);
@@ -101,12 +101,12 @@ class AttemptSenderTest {
     lost.close(null, 1);
     nanos.addAndGet(Duration.ofDays(30).toNanos());
     open(1).close(new StreamReply.Unavailable("no quorum"), 1);
-    assertThat(outbox.isInDoubt("s")).isTrue();
+    assertThat(outbox.hasUnresolvedAttempt("s")).isTrue();
 
     open(2).close(new StreamReply.Appended(11, 0), 1);
     assertThat(network.getLast().stamp().earlier())
-        .isEqualTo(new Unanswered(List.of(2L), Long.MAX_VALUE));
-    assertThat(outbox.isInDoubt("s")).isFalse();
+        .isEqualTo(new UnansweredAttempts(List.of(2L), Long.MAX_VALUE));
+    assertThat(outbox.hasUnresolvedAttempt("s")).isFalse();
   }
 
   @Test
@@ -116,7 +116,7 @@ class AttemptSenderTest {
     open(2).close(new StreamReply.Unknown("no quorum"), 1);
     naming.close(new StreamReply.Appended(1, 0), 1);
 
-    assertThat(outbox.isInDoubt("s")).isTrue();
+    assertThat(outbox.hasUnresolvedAttempt("s")).isTrue();
   }
 
   @Test
@@ -126,37 +126,37 @@ class AttemptSenderTest {
     open(1).setOverdue();
     open(2);
     overdue.returned(new Ticket(2, 10, false));
-    assertThat(outbox.isInDoubt("s")).isTrue();
+    assertThat(outbox.hasUnresolvedAttempt("s")).isTrue();
     assertThat(network).map(Sent::number).containsExactly(0, 0);
 
     overdue.close(new StreamReply.Appended(11, 0), 1);
-    assertThat(outbox.isInDoubt("s")).isFalse();
+    assertThat(outbox.hasUnresolvedAttempt("s")).isFalse();
     assertThat(network).map(Sent::number).containsExactly(0, 0, 2);
-    assertThat(network.getLast().stamp().earlier()).isEqualTo(Unanswered.NONE);
+    assertThat(network.getLast().stamp().earlier()).isEqualTo(UnansweredAttempts.NONE);
   }
 
   @Test
   void doubtsAreEndedInTurnFromHalfOfTheirRoomAndNoneIsForgotten() {
-    List.of("a", "b").forEach(id -> doubts.add(id, Ticket.FIRST));
-    assertThat(doubts.surplus("s")).isEmpty();
-    List.of("c", "d").forEach(id -> doubts.add(id, Ticket.FIRST));
+    List.of("a", "b").forEach(id -> unresolved.add(id, Ticket.FIRST));
+    assertThat(unresolved.streamToResolve("s")).isEmpty();
+    List.of("c", "d").forEach(id -> unresolved.add(id, Ticket.FIRST));
 
-    assertThat(IntStream.range(0, 4).mapToObj(i -> doubts.surplus("s").orElseThrow()))
+    assertThat(IntStream.range(0, 4).mapToObj(i -> unresolved.streamToResolve("s").orElseThrow()))
         .containsExactlyInAnyOrder("a", "b", "c", "d")
-        .allMatch(outbox::isInDoubt);
-    assertThat(doubts.refusal("s")).get().asString().contains("4 streams");
-    assertThat(doubts.refusal("a")).isEmpty();
+        .allMatch(outbox::hasUnresolvedAttempt);
+    assertThat(unresolved.refusal("s")).get().asString().contains("4 streams");
+    assertThat(unresolved.refusal("a")).isEmpty();
   }
 
   @Test
   void aStreamWithTooManyTermsTakesNoWritesUntilTheyHaveEnded() {
-    IntStream.range(2, 102).forEach(term -> doubts.add("s", new Ticket(term, 0, false)));
-    assertThat(doubts.refusal("s")).isPresent();
-    assertThat(doubts.surplus("s")).contains("s");
+    IntStream.range(2, 102).forEach(term -> unresolved.add("s", new Ticket(term, 0, false)));
+    assertThat(unresolved.refusal("s")).isPresent();
+    assertThat(unresolved.streamToResolve("s")).contains("s");
 
     open(0).close(new StreamReply.Appended(0, 0), 0);
     assertThat(network.getLast().stamp().earlier().terms()).hasSize(100);
-    assertThat(doubts.refusal("s")).isEmpty();
+    assertThat(unresolved.refusal("s")).isEmpty();
   }
 
   @ParameterizedTest

@@ -41,7 +41,7 @@ class ProgressSearchTest {
   }
 
   private static boolean makesProgress(Bug bug, List<Step> steps) {
-    OpenTerms terms = new OpenTerms(Duration.ofDays(1), () -> 0);
+    InheritedTerms terms = new InheritedTerms(Duration.ofDays(1), () -> 0);
     Map<Step, Long> tickets = new EnumMap<>(Step.class);
     Admission admission = new Admission();
     admission.recovered(false, 1, null);
@@ -58,7 +58,7 @@ class ProgressSearchTest {
         last = null;
       } else {
         long term = tickets.getOrDefault(step, Ticket.NO_TERM);
-        Stamp stamp = new Stamp(term, Unanswered.NONE, step == Step.LOCAL ? ticket -> true : null);
+        Stamp stamp = new Stamp(term, UnansweredAttempts.NONE, step == Step.LOCAL ? ticket -> true : null);
         last = admission.admit(stamp, STREAM);
         if (last == Admission.Verdict.RETURN
             && tickets.put(step, admission.ticket(STREAM).term()) != null) {
@@ -92,9 +92,9 @@ class ProgressSearchTest {
 
   @Test
   void theOldestTermsMakeRoom() {
-    OpenTerms terms = new OpenTerms(Duration.ofDays(1), () -> 0);
+    InheritedTerms terms = new InheritedTerms(Duration.ofDays(1), () -> 0);
     for (int i = 0; i <= 50_000; i++) {
-      terms.put("s" + i, new OpenTerms.Term(1, 2));
+      terms.put("s" + i, new InheritedTerms.Term(1, 2));
     }
     assertThat(terms.take("s0")).isNull();
     assertThat(terms.take("s1")).isNotNull();

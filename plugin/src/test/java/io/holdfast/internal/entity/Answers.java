@@ -9,7 +9,7 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
-import io.holdfast.internal.attempt.Unanswered;
+import io.holdfast.internal.attempt.UnansweredAttempts;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.test.Patience;
@@ -27,7 +27,7 @@ import org.apache.pekko.util.ByteString;
 /** Makes appends for tests, and collects what they are answered. */
 final class Answers {
   /** Of a first attempt whose sender is on the same node, and waits. */
-  static final Stamp WAITING = new Stamp(Ticket.NO_TERM, Unanswered.NONE, ticket -> true);
+  static final Stamp WAITING = new Stamp(Ticket.NO_TERM, UnansweredAttempts.NONE, ticket -> true);
 
   private record Answer(String name, StreamReply.ToAppend reply) {}
 

@@ -9,11 +9,11 @@ import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Admission;
 import io.holdfast.internal.attempt.AttemptSender;
-import io.holdfast.internal.attempt.Doubts;
-import io.holdfast.internal.attempt.OpenTerms;
+import io.holdfast.internal.attempt.UnresolvedTerms;
+import io.holdfast.internal.attempt.InheritedTerms;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
-import io.holdfast.internal.attempt.Unanswered;
+import io.holdfast.internal.attempt.UnansweredAttempts;
 import io.holdfast.serialization.EventData;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -201,7 +201,7 @@ class AttemptSearchTest {
     UNKNOWN
   }
 
-  private record Message(int attempt, long term, Unanswered earlier) {
+  private record Message(int attempt, long term, UnansweredAttempts earlier) {
     @Override
     public int hashCode() {
       return mixed(attempt, Long.hashCode(term), earlier.hashCode());
@@ -225,7 +225,7 @@ class AttemptSearchTest {
    */
   private record Actor(@Nullable Stored known, long term, boolean owns, @Nullable Write write) {}
 
-  private record Caller(int attempt, @Nullable Ticket ticket, Unanswered earlier, Answer answer) {
+  private record Caller(int attempt, @Nullable Ticket ticket, UnansweredAttempts earlier, Answer answer) {
     Message message() {
       return new Message(attempt, ticket == null ? Ticket.NO_TERM : ticket.term(), earlier);
     }
@@ -320,12 +320,12 @@ class AttemptSearchTest {
       return Set.of(all);
     }
 
-    private Unanswered of(Unanswered earlier) {
+    private UnansweredAttempts of(UnansweredAttempts earlier) {
       List<Long> numbers = new ArrayList<>(earlier.terms());
       numbers.replaceAll(this::of);
       return numbers.equals(earlier.terms())
           ? earlier
-          : new Unanswered(numbers, earlier.afterVersion());
+          : new UnansweredAttempts(numbers, earlier.afterVersion());
     }
 
     private long of(long term) {
@@ -339,7 +339,7 @@ class AttemptSearchTest {
   private record Search(Bug bug, Bounds bounds, ExpectedVersion expected) {
     Optional<String> from(Stored stored) {
       Actor unrecovered = new Actor(null, Ticket.NO_TERM, false, null);
-      Caller idle = new Caller(0, null, Unanswered.NONE, Answer.NONE);
+      Caller idle = new Caller(0, null, UnansweredAttempts.NONE, Answer.NONE);
       Deque<World> open =
           new ArrayDeque<>(List.of(new World(stored, unrecovered, unrecovered, idle, Set.of(), 0)));
       Set<World> seen = new HashSet<>();
@@ -393,7 +393,7 @@ class AttemptSearchTest {
         next.accept(recover(world, null));
         if (world.actor().known() != null && world.actor().write() == null) {
           next.accept(
-              recover(world, new OpenTerms.Term(epochOf(world.actor()), world.actor().term())));
+              recover(world, new InheritedTerms.Term(epochOf(world.actor()), world.actor().term())));
         }
       }
       if (bug == Bug.NOTICES) {
@@ -429,10 +429,10 @@ class AttemptSearchTest {
       if (caller.answer() != Answer.NONE || caller.attempt() >= bounds.attempts()) {
         return;
       }
-      Unanswered earlier =
+      UnansweredAttempts earlier =
           caller.ticket() == null ? caller.earlier() : caller.earlier().with(caller.ticket());
       if (bug == Bug.RETRY_NAMES_ONLY_THE_LAST_TERM && caller.ticket() != null) {
-        earlier = new Unanswered(List.of(caller.ticket().term()), earlier.afterVersion());
+        earlier = new UnansweredAttempts(List.of(caller.ticket().term()), earlier.afterVersion());
       }
       // All other tickets come from attempts that are returned.
       for (Ticket ticket : Arrays.asList(null, Ticket.FIRST)) {
@@ -449,7 +449,7 @@ class AttemptSearchTest {
       if (caller.answer() != Answer.NONE || caller.attempt() == 0 || caller.attempt() == READ) {
         return;
       }
-      AttemptSender outbox = new AttemptSender(new Doubts(10), Duration.ofDays(1), () -> 0);
+      AttemptSender outbox = new AttemptSender(new UnresolvedTerms(10), Duration.ofDays(1), () -> 0);
       for (long term : caller.earlier().terms()) {
         sentWith(outbox, new Ticket(term, 0, false)).close(null, 1);
       }
@@ -457,8 +457,8 @@ class AttemptSearchTest {
       if (bug != Bug.READ_OVERTAKES_OPEN_ATTEMPT) {
         open.setOverdue();
       }
-      if (bug == Bug.READ_ONLY_LOOKS || !outbox.isInDoubt("s")) {
-        Caller answered = new Caller(READ, null, Unanswered.NONE, found(world.stored()));
+      if (bug == Bug.READ_ONLY_LOOKS || !outbox.hasUnresolvedAttempt("s")) {
+        Caller answered = new Caller(READ, null, UnansweredAttempts.NONE, found(world.stored()));
         next.accept(
             new World(
                 world.stored(),
@@ -471,16 +471,16 @@ class AttemptSearchTest {
       }
       List<Stamp> sent = new ArrayList<>();
       outbox.open(
-          "s", Unanswered.NONE, AttemptSender.Wanted.ANY, false, (entry, stamp) -> sent.add(stamp));
+          "s", UnansweredAttempts.NONE, AttemptSender.UsableTickets.ANY, false, (entry, stamp) -> sent.add(stamp));
       open.close(null, 1);
-      Unanswered named = bug == Bug.READ_ENDS_NO_TERM ? Unanswered.NONE : sent.get(0).earlier();
+      UnansweredAttempts named = bug == Bug.READ_ENDS_NO_TERM ? UnansweredAttempts.NONE : sent.get(0).earlier();
       next.accept(world.sending(new Caller(READ, null, named, Answer.NONE)));
     }
 
     private static AttemptSender.Entry sentWith(AttemptSender outbox, @Nullable Ticket ticket) {
       BiConsumer<AttemptSender.Entry, Stamp> isInTheWorld = (entry, stamp) -> {};
       AttemptSender.Entry entry =
-          outbox.open("s", Unanswered.NONE, AttemptSender.Wanted.ANY, true, isInTheWorld);
+          outbox.open("s", UnansweredAttempts.NONE, AttemptSender.UsableTickets.ANY, true, isInTheWorld);
       if (ticket != null) {
         entry.returned(ticket);
       }
@@ -499,7 +499,7 @@ class AttemptSearchTest {
     /**
      * @param left the term of the actor, if it was evicted while it was idle
      */
-    private World recover(World world, OpenTerms.@Nullable Term left) {
+    private World recover(World world, InheritedTerms.@Nullable Term left) {
       Stored stored = world.stored();
       Admission admission = new Admission(world::unusedTerm, world.actor().term(), false);
       if (bug != Bug.TERM_OUTLIVES_RECOVERY || world.actor().known() == null) {
@@ -525,8 +525,8 @@ class AttemptSearchTest {
               world::unusedTerm,
               actor.term(),
               known.isBlank() && bug != Bug.BLANK_STREAM_IS_NOT_CREATED);
-      Unanswered named =
-          bug == Bug.RETRY_ENDS_NO_TERM && !known.isBlank() ? Unanswered.NONE : message.earlier();
+      UnansweredAttempts named =
+          bug == Bug.RETRY_ENDS_NO_TERM && !known.isBlank() ? UnansweredAttempts.NONE : message.earlier();
       Admission.Verdict verdict =
           bug == Bug.NOTICES
               ? Admission.Verdict.DECIDE

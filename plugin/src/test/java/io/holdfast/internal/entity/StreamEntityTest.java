@@ -14,10 +14,10 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
-import io.holdfast.internal.attempt.OpenTerms;
+import io.holdfast.internal.attempt.InheritedTerms;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
-import io.holdfast.internal.attempt.Unanswered;
+import io.holdfast.internal.attempt.UnansweredAttempts;
 import io.holdfast.internal.cassandra.memory.Overloads;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
@@ -63,7 +63,7 @@ class StreamEntityTest {
   private final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
   private final BlockingQueue<Object> replies = new LinkedBlockingQueue<>();
   private final LocalStreams local = new LocalStreams();
-  private final OpenTerms terms = new OpenTerms(Duration.ofDays(1), System::nanoTime);
+  private final InheritedTerms terms = new InheritedTerms(Duration.ofDays(1), System::nanoTime);
   private ActorSystem<Object> system;
   private ActorRef<Object> journal;
   private ActorRef<Object> client;
@@ -211,7 +211,7 @@ class StreamEntityTest {
             ExpectedVersion.exactly(10),
             OptionalLong.of(0),
             client.unsafeUpcast());
-    stream.unsafeUpcast().tell(new Attempt(append, new Stamp(term, Unanswered.NONE, null)));
+    stream.unsafeUpcast().tell(new Attempt(append, new Stamp(term, UnansweredAttempts.NONE, null)));
   }
 
   private void answerInEpoch(long epoch) throws InterruptedException {
@@ -243,7 +243,7 @@ class StreamEntityTest {
   }
 
   private void answerLook(long version) throws InterruptedException {
-    OwnerRequest.Look look = request(OwnerRequest.Look.class);
+    OwnerRequest.ReadState look = request(OwnerRequest.ReadState.class);
     answer(
         look,
         new OwnerAnswer.Seen(
@@ -351,7 +351,7 @@ class StreamEntityTest {
   }
 
   /** As a caller on another node sends it. */
-  private void attempt(ExpectedVersion expected, long term, Unanswered earlier) {
+  private void attempt(ExpectedVersion expected, long term, UnansweredAttempts earlier) {
     StreamCommand append =
         new StreamCommand.Append(
             Answers.event("a"), expected, OptionalLong.of(0), client.unsafeUpcast());
@@ -360,13 +360,13 @@ class StreamEntityTest {
 
   @Test
   void returnsAnAttemptAfterEachRecovery() throws Exception {
-    attempt(ExpectedVersion.any(), Ticket.NO_TERM, Unanswered.NONE);
+    attempt(ExpectedVersion.any(), Ticket.NO_TERM, UnansweredAttempts.NONE);
     for (int version = 10; version < 13; version++) {
       answerWithVersion(request(OwnerRequest.Recover.class), version);
       Ticket ticket = reply(AttemptReply.Returned.class).ticket();
       assertThat(ticket.version()).isEqualTo(version);
       assertThat(requests).isEmpty();
-      attempt(ExpectedVersion.any(), ticket.term(), Unanswered.NONE);
+      attempt(ExpectedVersion.any(), ticket.term(), UnansweredAttempts.NONE);
       answerTaken(request(OwnerRequest.Append.class), Effect.NONE);
     }
   }
@@ -374,7 +374,7 @@ class StreamEntityTest {
   /** With an older version, a retry would take an earlier deletion for that of its call. */
   @Test
   void givesAChangeOnlyATicketWithAConfirmedVersion() throws Exception {
-    attempt(ExpectedVersion.any(), Ticket.NO_TERM, Unanswered.NONE);
+    attempt(ExpectedVersion.any(), Ticket.NO_TERM, UnansweredAttempts.NONE);
     answerWithVersion(request(OwnerRequest.Recover.class), 5);
     reply(AttemptReply.Returned.class);
 
@@ -384,7 +384,7 @@ class StreamEntityTest {
     for (int version = 7; version < 9; version++) {
       stream
           .unsafeUpcast()
-          .tell(new Attempt(delete, new Stamp(Ticket.NO_TERM, Unanswered.NONE, null)));
+          .tell(new Attempt(delete, new Stamp(Ticket.NO_TERM, UnansweredAttempts.NONE, null)));
       await().until(() -> !requests.isEmpty() || !replies.isEmpty());
       assertThat(replies).isEmpty();
       answerTaken(request(OwnerRequest.Confirm.class), Effect.NONE);
@@ -398,7 +398,7 @@ class StreamEntityTest {
   /** Otherwise another node could create it with the first attempt. */
   @Test
   void createsABlankStreamBeforeItRefusesARetry() throws Exception {
-    Unanswered earlier = Unanswered.NONE.with(Ticket.FIRST);
+    UnansweredAttempts earlier = UnansweredAttempts.NONE.with(Ticket.FIRST);
     attempt(ExpectedVersion.streamExists(), Ticket.NO_TERM, earlier);
     answerWithVersion(request(OwnerRequest.Recover.class), 0);
     attempt(
@@ -414,7 +414,7 @@ class StreamEntityTest {
     answer(confirm, new OwnerAnswer.Confirmed(confirm.correlation()));
     reply(StreamReply.Conflict.class);
 
-    attempt(ExpectedVersion.streamExists(), Ticket.FIRST.term(), Unanswered.NONE);
+    attempt(ExpectedVersion.streamExists(), Ticket.FIRST.term(), UnansweredAttempts.NONE);
     reply(AttemptReply.Returned.class);
   }
 
@@ -562,12 +562,12 @@ class StreamEntityTest {
     StreamCommand.GetVersion question =
         new StreamCommand.GetVersion(ReadConsistency.LINEARIZABLE, client.unsafeUpcast());
     stream.tell(question);
-    OwnerRequest.Look first = request(OwnerRequest.Look.class);
+    OwnerRequest.ReadState first = request(OwnerRequest.ReadState.class);
     replyToSilence(StreamReply.Unavailable.class);
     answerWithVersion(first, 10);
 
     stream.tell(question);
-    answerWithVersion(request(OwnerRequest.Look.class), 10);
+    answerWithVersion(request(OwnerRequest.ReadState.class), 10);
     assertThat(reply(StreamReply.Version.class).version()).isEqualTo(10);
   }
 }

@@ -401,7 +401,7 @@ final class FeedWorld {
     @Override
     public CompletionStage<Void> insertLogRow(UUID writer, LogRow row) {
       SimulatedReader.Node notified = nodes.get(0);
-      notified.process().after(1, () -> notified.shared().logs().hinted(writer, end(writer)));
+      notified.process().after(1, () -> notified.shared().logs().notified(writer, end(writer)));
       return super.insertLogRow(
           writer, bug != Bug.ROWS_HAVE_NO_DEPENDENCIES ? row : withoutDependencies(row));
     }

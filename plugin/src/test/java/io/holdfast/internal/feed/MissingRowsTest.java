@@ -95,7 +95,7 @@ class MissingRowsTest {
     assertThat(new Summarizer(keyspace, keyspace, Runnable::run).extend(FIRST, 3)).isCompleted();
     keyspace.beginLogAt(FIRST, 3);
     keyspace.deleteLog(FIRST, 3);
-    reader.logs.hinted(FIRST, 5);
+    reader.logs.notified(FIRST, 5);
     reader.pass(Duration.ofSeconds(5));
 
     assertThat(streams).containsExactly("b-1");
@@ -125,7 +125,7 @@ class MissingRowsTest {
           @Override
           public void emit(List<WantedRow> rows) {
             for (WantedRow row : rows) {
-              row.parts().forEach(part -> streams.add(part.entry().persistenceId()));
+              row.entries().forEach(part -> streams.add(part.entry().persistenceId()));
             }
           }
         };

@@ -138,7 +138,7 @@ class OffsetPruningTest implements EntryFilter {
     List<LogEntry> entries = List.of(new LogEntry(stream, at, at, at, Set.of(), Set.of()));
     keyspace.insertLogRow(
         writer, new LogRow(at, entries, at, Map.of(), Map.of(), List.of(), 1, Instant.EPOCH));
-    reader.logs.hinted(writer, at + 1);
+    reader.logs.notified(writer, at + 1);
   }
 
   @Override

@@ -20,7 +20,7 @@ import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.StreamPlace;
 import io.holdfast.internal.feed.selection.EntryFilter;
-import io.holdfast.internal.feed.selection.EntryPart;
+import io.holdfast.internal.feed.selection.SelectedEntry;
 import io.holdfast.internal.feed.selection.WantedRow;
 import io.holdfast.internal.feed.start.StartingPoint;
 import io.holdfast.internal.feed.summary.SoughtKeys;
@@ -340,17 +340,17 @@ final class SimulatedReader {
       if (!hasDemand) {
         world.violate("rows without demand");
       }
-      rows.forEach(row -> row.parts().forEach(part -> use(row, part)));
+      rows.forEach(row -> row.entries().forEach(part -> use(row, part)));
       hasDemand = false;
       process.after(
           world.fails(3) ? 2_000 : 1,
           () -> {
             hasDemand = true;
-            cursor.goOn();
+            cursor.advance();
           });
     }
 
-    private void use(WantedRow row, EntryPart part) {
+    private void use(WantedRow row, SelectedEntry part) {
       LogEntry entry = part.entry();
       if (!skippedTo.isEmpty()
           && world.keyspace.writers.stream()

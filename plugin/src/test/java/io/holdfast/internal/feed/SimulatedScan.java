@@ -12,7 +12,7 @@ import io.holdfast.internal.feed.logs.FeedRange;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.paging.FeedRow;
-import io.holdfast.internal.feed.selection.EntryPart;
+import io.holdfast.internal.feed.selection.SelectedEntry;
 import io.holdfast.internal.feed.selection.SeenStreams;
 import io.holdfast.internal.feed.selection.WantedRow;
 import io.holdfast.internal.feed.start.StreamGroups;
@@ -86,7 +86,7 @@ final class SimulatedScan {
               List<WantedRow> unread = new ArrayList<>();
               found.forEach(stream -> reads.add(stream, read, unread));
               read.forEach(event -> deliver(id, event.row().sequenceNr(), event.offset()));
-              unread.forEach(row -> row.parts().forEach(part -> deliver(row, part)));
+              unread.forEach(row -> row.entries().forEach(part -> deliver(row, part)));
             });
   }
 
@@ -110,7 +110,7 @@ final class SimulatedScan {
             .toList());
   }
 
-  private void deliver(WantedRow row, EntryPart part) {
+  private void deliver(WantedRow row, SelectedEntry part) {
     for (long next = part.fromSequenceNr(); next <= part.entry().lastSequenceNr(); next++) {
       deliver(part.entry().persistenceId(), next, row.offsetAfter(part, next));
     }

@@ -74,7 +74,7 @@ class UndecidedRowsTest implements EntryFilter {
     List<LogEntry> entries = List.of(new LogEntry(stream, 1, 1, 1, Set.of(), Set.of()));
     keyspace.insertLogRow(
         writer, new LogRow(position, entries, 1, Map.of(), Map.of(), List.of(), 1, Instant.EPOCH));
-    reader.logs.hinted(writer, position + 1);
+    reader.logs.notified(writer, position + 1);
   }
 
   @Override

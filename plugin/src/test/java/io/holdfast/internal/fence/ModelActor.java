@@ -10,7 +10,7 @@ import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.errors.StreamTakenException;
 import io.holdfast.internal.search.Model.Choice;
-import io.holdfast.internal.writerlog.CommitLog;
+import io.holdfast.internal.writerlog.WriterLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,7 +102,7 @@ final class ModelActor {
             batchSize,
             bounds.remember() ? 10 : 0,
             bounds.trustsSeals(index),
-            CommitLog.MIN_VOID_DELAY);
+            WriterLog.MIN_VOID_DELAY);
     return new Writer<>(
         new UUID(index, identities++),
         view,

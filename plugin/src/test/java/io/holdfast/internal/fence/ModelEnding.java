@@ -57,7 +57,7 @@ final class ModelEnding {
       case SEALED_WRITER_GOES_ON ->
           writer.cache().awaitDoubts().thenCompose(ids -> store(ids.stream()));
       case SEALED_DURING_OPERATION ->
-          store(writer.doubts().stream().map(Doubt::persistenceId))
+          store(writer.doubts().stream().map(StreamInDoubt::persistenceId))
               .thenCombine(writer.seal(), (early, late) -> null);
       default -> writer.seal();
     };

@@ -14,7 +14,7 @@ import io.holdfast.internal.fence.ModelEvents.Slice;
 import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.search.Model.Violation;
 import io.holdfast.internal.writerlog.AdoptionPlace;
-import io.holdfast.internal.writerlog.CommitLog;
+import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
@@ -1859,7 +1859,7 @@ final class ModelStorage {
     }
 
     // Readers of the model find every log; that a writer registers before its first row is shown in
-    // CommitLogTest, and the list in WriterListSearchTest.
+    // WriterLogTest, and the list in WriterListSearchTest.
 
     @Override
     public CompletionStage<UUID> enter(UUID logger, long number, Instant now) {
@@ -2003,7 +2003,7 @@ final class ModelStorage {
 
     /** Time passes for the log: at any moment for a marker, at once to try again. */
     CompletionStage<Void> pause(Duration time) {
-      return time.equals(CommitLog.RETRY_DELAY) || YIELD_MILLIS.contains(time.toMillis())
+      return time.equals(WriterLog.RETRY_DELAY) || YIELD_MILLIS.contains(time.toMillis())
           ? completedFuture(null)
           : done(
               unnoted(

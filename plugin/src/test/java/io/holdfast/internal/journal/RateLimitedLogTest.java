@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.holdfast.internal.journal.WriterLog.RateLimitedLog;
+import io.holdfast.internal.journal.OperatorLog.RateLimitedLog;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -51,11 +51,11 @@ class RateLimitedLogTest {
   @Test
   void logsTheFirstOfAStormAndTheNumberOfTheOthers() {
     storm(100_000);
-    log.sumUp();
+    log.logSuppressed();
     assertThat(messages()).containsExactly("lost 1", "lost 2", "lost 3", "lost 4", "lost 5");
     passInterval();
-    log.sumUp();
-    log.sumUp();
+    log.logSuppressed();
+    log.logSuppressed();
     assertThat(messages()).hasSize(6).endsWith("99995 more streams were lost");
     assertThat(lines.list.get(5).getKeyValuePairs().toString()).contains("leftOut=\"99995\"");
   }
@@ -86,7 +86,7 @@ class RateLimitedLogTest {
   void saysNothingOfFewEvents() {
     storm(RateLimitedLog.MAX_LINES);
     passInterval();
-    log.sumUp();
+    log.logSuppressed();
     log.close();
     assertThat(messages()).hasSize(RateLimitedLog.MAX_LINES);
   }

@@ -35,13 +35,13 @@ class LogHintsTest {
 
   private final BlockingQueue<LogHint> received = new LinkedBlockingQueue<>();
   private ActorSystem<Void> system;
-  private ActorRef<HintSender.Message> sender;
+  private ActorRef<NotificationSender.Message> sender;
 
   @BeforeEach
   void start() {
     system = ActorSystem.create(Behaviors.empty(), "hints", ConfigFactory.load());
     sender =
-        system.systemActorOf(HintSender.create(KEYSPACE, receivers -> {}), "sender", Props.empty());
+        system.systemActorOf(NotificationSender.create(KEYSPACE, receivers -> {}), "sender", Props.empty());
   }
 
   @AfterEach
@@ -51,14 +51,14 @@ class LogHintsTest {
   }
 
   private void receive() {
-    HintReceiver.start(system, KEYSPACE, (writer, end) -> received.add(new LogHint(writer, end)));
+    NotificationReceiver.start(system, KEYSPACE, (writer, end) -> received.add(new LogHint(writer, end)));
   }
 
   private void store(UUID writer, long position, long settledTo, LogEntry... entries) {
     LogRow row =
         new LogRow(
             position, List.of(entries), settledTo, Map.of(), Map.of(), List.of(), 0, Instant.EPOCH);
-    sender.tell(HintSender.Stored.of(writer, row));
+    sender.tell(NotificationSender.Stored.of(writer, row));
   }
 
   @Test

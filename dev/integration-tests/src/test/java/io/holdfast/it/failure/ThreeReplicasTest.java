@@ -23,7 +23,7 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.fence.StreamOwnership;
-import io.holdfast.internal.writerlog.CommitLog;
+import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
@@ -690,17 +690,17 @@ class ThreeReplicasTest {
   void thirtyWritersRegisterAndRetireAtOnce() throws Exception {
     owner.store("before the writers", 1, "1");
     CassandraStorage storage = new CassandraStorage(owner.cluster.node(0).system());
-    Map<UUID, CommitLog> logs = new HashMap<>();
+    Map<UUID, WriterLog> logs = new HashMap<>();
     for (int i = 0; i < 30; i++) {
       UUID id = CassandraStorage.newWriterId();
       logs.put(
           id,
-          new CommitLog(
+          new WriterLog(
               storage,
               id,
               Clocks.system(),
               1,
-              CommitLog.MIN_VOID_DELAY,
+              WriterLog.MIN_VOID_DELAY,
               row -> {},
               () -> completedFuture(null)));
     }

@@ -14,7 +14,7 @@ import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.fence.WriterListener;
 import io.holdfast.internal.fence.WriterSettings;
-import io.holdfast.internal.writerlog.CommitLog;
+import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.internal.writerlog.LogProof;
 import io.holdfast.internal.writerlog.LogProof.PreviousOwner;
 import io.holdfast.internal.writerlog.StoredBatch;
@@ -66,7 +66,7 @@ public final class WritingNode implements AutoCloseable {
                 maxBatchSize(reads.keyspace()),
                 STREAMS,
                 trustsSeals,
-                CommitLog.MIN_VOID_DELAY),
+                WriterLog.MIN_VOID_DELAY),
             listener);
   }
 

@@ -55,9 +55,9 @@ public final class EventOutlines {
    * The part of a range that a reader can leave out.
    *
    * @param next the first sequence number after it
-   * @param goneTo events up to here were deleted meanwhile, whatever their age; 0 for none
+   * @param foundDeletedTo events up to here were deleted meanwhile, whatever their age; 0 for none
    */
-  public record Skipped(long next, long goneTo) {}
+  public record Skipped(long next, long foundDeletedTo) {}
 
   private final EventsTable.Reading table;
   private final PreparedStatement select;
@@ -104,7 +104,7 @@ public final class EventOutlines {
     private final long oldestMillis;
     private final Supplier<CompletionStage<Long>> deletedTo;
     private long firstKept = Long.MAX_VALUE;
-    private long goneTo;
+    private long foundDeletedTo;
 
     Skipping(
         String persistenceId,
@@ -137,16 +137,16 @@ public final class EventOutlines {
 
     private CompletionStage<Skipped> afterGap(long first, long last, long unusable, long gone) {
       if (gone < unusable) { // The reader of whole rows can use the row, or reports the damage.
-        return CompletableFuture.completedFuture(new Skipped(first, goneTo));
+        return CompletableFuture.completedFuture(new Skipped(first, foundDeletedTo));
       }
-      goneTo = Math.min(gone, to);
-      return after(Math.max(last, goneTo));
+      foundDeletedTo = Math.min(gone, to);
+      return after(Math.max(last, foundDeletedTo));
     }
 
     private CompletionStage<Skipped> after(long last) {
-      long next = Math.max(goneTo + 1, Math.min(firstKept, last + 1));
+      long next = Math.max(foundDeletedTo + 1, Math.min(firstKept, last + 1));
       return firstKept <= last || next > to
-          ? CompletableFuture.completedFuture(new Skipped(next, goneTo))
+          ? CompletableFuture.completedFuture(new Skipped(next, foundDeletedTo))
           : from(next, PAGE_ROWS);
     }
   }

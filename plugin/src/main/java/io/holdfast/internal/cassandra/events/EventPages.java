@@ -90,7 +90,7 @@ public final class EventPages implements PageCursor<EventRow> {
   private long remaining;
 
   private int largestRow;
-  private long goneTo;
+  private long foundDeletedTo;
 
   /** The next request; {@code null} at the end. */
   private @Nullable BoundStatement nextRequest;
@@ -112,7 +112,7 @@ public final class EventPages implements PageCursor<EventRow> {
     this.remaining = range.limit();
     this.indexQuery = range.to() - range.from() < MIN_INDEXED_ROWS ? null : range.query();
     if (range.from() <= range.to()) {
-      nextRequest = indexQuery == null ? openPartition() : openPart(indexQuery, cursor.expected());
+      nextRequest = indexQuery == null ? openPartition() : openSegment(indexQuery, cursor.expected());
     }
   }
 
@@ -133,11 +133,11 @@ public final class EventPages implements PageCursor<EventRow> {
     return new Request<>(
         operation(persistenceId),
         size().need(table.budget().maxBytes()),
-        room ->
-            read(room.bytes())
+        reserved ->
+            read(reserved.bytes())
                 .thenApply(
                     page -> {
-                      room.resize(page.heldBytes());
+                      reserved.resize(page.heldBytes());
                       return page.rows();
                     }));
   }
@@ -152,13 +152,13 @@ public final class EventPages implements PageCursor<EventRow> {
   }
 
   /** Reads a page that holds at most this many bytes, which the caller has reserved. */
-  public CompletionStage<Page> read(long room) {
+  public CompletionStage<Page> read(long reserved) {
     BoundStatement statement =
-        requireNonNull(nextRequest, "following").setPageSize(size().rowsIn(room));
+        requireNonNull(nextRequest, "following").setPageSize(size().rowsIn(reserved));
     return table
         .requests()
         .readPage(statement, "%s", operation(persistenceId))
-        .thenCompose(answer -> take(answer, room));
+        .thenCompose(answer -> take(answer, reserved));
   }
 
   /** The sequence number up to which everything was read, for a range that is read forwards. */
@@ -174,14 +174,14 @@ public final class EventPages implements PageCursor<EventRow> {
   /**
    * The highest deleted sequence number, if the read has met missing rows; otherwise 0. Events up to it may have been delivered before they were deleted.
    */
-  public long goneTo() {
-    return goneTo;
+  public long foundDeletedTo() {
+    return foundDeletedTo;
   }
 
   /**
    * The rows of one response that fit into the reserved memory. Adding a row moves the cursor.
    */
-  private final class Taken {
+  private final class PageRows {
     final long partitionNr = cursor.partitionNr();
     final List<EventRow> selected = new ArrayList<>();
     final List<EventRow> toIndex = new ArrayList<>();
@@ -219,8 +219,8 @@ public final class EventPages implements PageCursor<EventRow> {
   }
 
   /** Takes the rows that fit, and chooses the next request. */
-  private CompletionStage<Page> take(AsyncResultSet answer, long room) {
-    Taken taken = new Taken();
+  private CompletionStage<Page> take(AsyncResultSet answer, long reserved) {
+    PageRows taken = new PageRows();
     int largest = 0;
     boolean isCut = false; // whether a row did not fit
     for (Row row : answer.currentPage()) {
@@ -230,7 +230,7 @@ public final class EventPages implements PageCursor<EventRow> {
       }
       int size = Columns.sizeOf(row);
       largest = Math.max(largest, size);
-      isCut = !PageSize.fits(taken.selected.size() + 1, taken.selectedBytes + size, room);
+      isCut = !PageSize.fits(taken.selected.size() + 1, taken.selectedBytes + size, reserved);
       if (isCut) {
         break;
       }
@@ -260,53 +260,53 @@ public final class EventPages implements PageCursor<EventRow> {
                   throw Damage.gap(persistenceId, Math.max(gap.first(), to + 1), gap.last());
                 }
               }
-              goneTo = Math.max(goneTo, to);
+              foundDeletedTo = Math.max(foundDeletedTo, to);
             });
   }
 
   /** The cursor is asked, too: Cassandra may announce more pages after the range's last row. */
   private @Nullable BoundStatement requestAfter(AsyncResultSet page, List<Gap> gaps) {
-    BoundStatement inSamePart =
+    BoundStatement inSameSegment =
         page.hasMorePages() && !cursor.isAtEnd() ? Requests.following(page) : openPartition();
-    return inSamePart != null ? inSamePart : openNextPart(gaps);
+    return inSameSegment != null ? inSameSegment : openNextSegment(gaps);
   }
 
   /**
    * Records the rows missing at the end of this segment, and opens the next one, if any.
    */
-  private @Nullable BoundStatement openNextPart(List<Gap> gaps) {
+  private @Nullable BoundStatement openNextSegment(List<Gap> gaps) {
     cursor.gapAtEnd().ifPresent(gaps::add);
     long start = range.reverse() ? cursor.range().from() - 1 : cursor.range().to() + 1;
     boolean isInRange = range.from() <= start && start <= range.to();
-    return indexQuery != null && isInRange ? openPart(indexQuery, start) : null;
+    return indexQuery != null && isInRange ? openSegment(indexQuery, start) : null;
   }
 
   /**
    * The request for the next segment of candidates; null if there are none. Candidates are listed only if they are so sparse that a full list covers more than one page of a range would.
    */
-  private @Nullable BoundStatement openPart(List<QueryItem> items, long start) {
+  private @Nullable BoundStatement openSegment(List<QueryItem> items, long start) {
     int maxListed = Math.min(MAX_LISTED_ROWS, table.requests().inLimits().rows());
     long maxAverageDistance = 2L + range.maxPageRows() / maxListed;
     long end = range.reverse() ? range.from() : range.to();
     var candidates = table.index().candidates(persistenceId, items, start, end).iterator();
-    List<Long> part = new ArrayList<>();
+    List<Long> segment = new ArrayList<>();
     boolean isRun = true;
-    while (candidates.hasNext() && part.size() < MAX_RUN_ROWS) {
+    while (candidates.hasNext() && segment.size() < MAX_RUN_ROWS) {
       long next = candidates.nextLong();
       boolean isDenseWithNext =
-          part.isEmpty() || Math.abs(next - part.get(0)) <= maxAverageDistance * part.size();
-      if (!isDenseWithNext && part.size() >= maxListed) {
+          segment.isEmpty() || Math.abs(next - segment.get(0)) <= maxAverageDistance * segment.size();
+      if (!isDenseWithNext && segment.size() >= maxListed) {
         break; // With it, the segment would be too sparse for a run, and too long for a list.
       }
       isRun = isDenseWithNext; // The density is an average over the whole segment.
-      part.add(next);
+      segment.add(next);
     }
-    if (part.isEmpty()) {
+    if (segment.isEmpty()) {
       return null;
     }
     Range span = // A cursor uses only the ends and the direction.
-        new Range(min(part), max(part), /* limit= */ 1, /* maxPageRows= */ 1, range.reverse());
-    cursor = new RangeCursor(span, table.partitions(), isRun ? null : new TreeSet<>(part));
+        new Range(min(segment), max(segment), /* limit= */ 1, /* maxPageRows= */ 1, range.reverse());
+    cursor = new RangeCursor(span, table.partitions(), isRun ? null : new TreeSet<>(segment));
     return openPartition();
   }
 

@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.requests.Requests;
-import io.holdfast.internal.cassandra.retries.Attempts;
+import io.holdfast.internal.cassandra.retries.RequestRetries;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
@@ -68,7 +68,7 @@ public final class TransactionsTable {
         .sendUntilCertain(
             statements.get(INSERT).bind(transaction, commits, Instant.now()),
             () -> (commits ? "commit" : "abort") + " transaction " + transaction)
-        .thenApply(Attempts.Answer::result)
+        .thenApply(RequestRetries.Answer::result)
         .thenApply(
             result ->
                 result.wasApplied()

@@ -28,9 +28,9 @@ public final class ReadAhead<T> implements AutoCloseable {
   /** A reader that uses a page within this time is fast. */
   static final long FAST_NANOS = Duration.ofMillis(100).toNanos();
 
-  private record Page<T>(Reservation room, CompletionStage<List<T>> items) {}
+  private record Page<T>(Reservation reservation, CompletionStage<List<T>> items) {}
 
-  private record InUse(Reservation room, long sinceNanos) {}
+  private record InUse(Reservation reservation, long sinceNanos) {}
 
   private final ReadBudget budget;
   private final Use use;
@@ -75,15 +75,15 @@ public final class ReadAhead<T> implements AutoCloseable {
     }
     Page<T> page = ahead == null ? waitAndRead() : ahead;
     ahead = null;
-    Reservation room = page.room();
+    Reservation reservation = page.reservation();
     return page.items()
         .thenCompose(
             items -> {
               if (items.isEmpty()) {
-                free(room);
+                free(reservation);
                 return next();
               }
-              inUse = new InUse(room, nanoTime.getAsLong());
+              inUse = new InUse(reservation, nanoTime.getAsLong());
               readAhead();
               return completedFuture(Optional.of(items));
             });
@@ -94,7 +94,7 @@ public final class ReadAhead<T> implements AutoCloseable {
     if (used != null) {
       inUse = null;
       isFast = nanoTime.getAsLong() - used.sinceNanos() < FAST_NANOS;
-      free(used.room());
+      free(used.reservation());
     }
   }
 
@@ -104,44 +104,44 @@ public final class ReadAhead<T> implements AutoCloseable {
   public void readAhead() {
     if (isFast && inUse != null && ahead == null && cursor.hasNext()) {
       Request<T> request = cursor.next(); // The cursor moves only when the request is sent.
-      Reservation room = makeClosable(budget.open(use, request.operation()));
+      Reservation reservation = makeClosable(budget.open(use, request.operation()));
       // With a minimum of 0, the reservation takes only spare memory, and never waits.
-      if (room.resize(new Need(0, request.need().most()))
-          && room.bytes() >= request.need().least()) {
-        ahead = new Page<>(room, send(request, room));
+      if (reservation.resize(new Need(0, request.need().most()))
+          && reservation.bytes() >= request.need().least()) {
+        ahead = new Page<>(reservation, send(request, reservation));
       } else {
-        free(room);
+        free(reservation);
       }
     }
   }
 
   private Page<T> waitAndRead() {
     Request<T> request = cursor.next();
-    Reservation room = makeClosable(budget.open(use, request.operation()));
+    Reservation reservation = makeClosable(budget.open(use, request.operation()));
     return new Page<>(
-        room, room.reserve(request.need()).thenCompose(admitted -> send(request, room)));
+        reservation, reservation.reserve(request.need()).thenCompose(admitted -> send(request, reservation)));
   }
 
-  private CompletionStage<List<T>> send(Request<T> request, Reservation room) {
-    boolean isStillOpen = closable.remove(room); // Otherwise close() has freed it.
+  private CompletionStage<List<T>> send(Request<T> request, Reservation reservation) {
+    boolean isStillOpen = closable.remove(reservation); // Otherwise close() has freed it.
     return isStillOpen
-        ? completedFuture(room)
+        ? completedFuture(reservation)
             .thenCompose(request.send())
-            .whenComplete((items, failure) -> makeClosable(room))
+            .whenComplete((items, failure) -> makeClosable(reservation))
         : failedFuture(ReadBudget.ended());
   }
 
-  private Reservation makeClosable(Reservation room) {
-    closable.add(room);
+  private Reservation makeClosable(Reservation reservation) {
+    closable.add(reservation);
     if (closed) {
-      free(room);
+      free(reservation);
     }
-    return room;
+    return reservation;
   }
 
-  private void free(Reservation room) {
-    if (closable.remove(room)) {
-      room.close();
+  private void free(Reservation reservation) {
+    if (closable.remove(reservation)) {
+      reservation.close();
     }
   }
 

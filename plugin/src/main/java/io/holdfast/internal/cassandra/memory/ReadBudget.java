@@ -148,10 +148,10 @@ public final class ReadBudget {
    */
   public <T> CompletionStage<T> with(
       Use use, String operation, Need need, Function<Reservation, CompletionStage<T>> read) {
-    Reservation room = open(use, operation);
-    return room.reserve(need)
-        .thenCompose(admitted -> read.apply(room))
-        .whenComplete((result, failure) -> room.close());
+    Reservation reservation = open(use, operation);
+    return reservation.reserve(need)
+        .thenCompose(admitted -> read.apply(reservation))
+        .whenComplete((result, failure) -> reservation.close());
   }
 
   /** An empty reservation, which must always be closed. */

@@ -21,8 +21,8 @@ import com.datastax.oss.driver.api.core.metadata.TokenMap;
 import com.datastax.oss.driver.internal.core.specex.NoSpeculativeExecutionPolicy;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
-import io.holdfast.internal.cassandra.retries.Attempts;
-import io.holdfast.internal.cassandra.retries.Attempts.Answer;
+import io.holdfast.internal.cassandra.retries.RequestRetries;
+import io.holdfast.internal.cassandra.retries.RequestRetries.Answer;
 import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.cassandra.retries.Failures.Sent;
 import io.holdfast.internal.cassandra.retries.RetryRule;
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the CQL statements of the table classes through the driver. It adds retries and paging, and translates each final failure to a {@link StorageException}, which says whether the statement may have taken effect.
  *
- * <p>Each method chooses a {@link RetryRule}, which {@link Attempts} carries out. {@code REPEATABLE} retries freely. {@code DIVISIBLE} does so unless a read may have failed for its size, so that the caller can ask for less. {@code SINGLE} retries only after a failure that certainly had no effect.
+ * <p>Each method chooses a {@link RetryRule}, which {@link RequestRetries} carries out. {@code REPEATABLE} retries freely. {@code DIVISIBLE} does so unless a read may have failed for its size, so that the caller can ask for less. {@code SINGLE} retries only after a failure that certainly had no effect.
  */
 @SuppressWarnings("AnnotateFormatMethod") // the annotation would need a library only for itself
 public final class Requests {
@@ -59,7 +59,7 @@ public final class Requests {
 
   private final CqlSession session;
   private final CassandraSettings settings;
-  private final Attempts attempts;
+  private final RequestRetries retries;
   private final CqlIdentifier keyspace;
   private final BooleanSupplier waitsForDisk;
   private final InLimits inLimits;
@@ -129,9 +129,9 @@ public final class Requests {
     this.timeout = profile.getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
     Function<Statement<?>, CompletionStage<AsyncResultSet>> direct =
         isShared ? new SharedSession(session, settings, timeout)::execute : session::executeAsync;
-    Attempts.Driver driver = new CheckedDriver(session, settings.driverProfile(), gate, direct);
+    RequestRetries.Driver driver = new CheckedDriver(session, settings.driverProfile(), gate, direct);
     Optional<String> rack = new LocalRack(session, settings).preferred();
-    this.attempts = new Attempts(driver, settings, rack, Clocks.system(), onHedge);
+    this.retries = new RequestRetries(driver, settings, rack, Clocks.system(), onHedge);
   }
 
   /** The driver, behind the checks that each attempt must pass. */
@@ -140,7 +140,7 @@ public final class Requests {
       String profile,
       Function<Statement<?>, CompletionStage<Void>> gate,
       Function<Statement<?>, CompletionStage<AsyncResultSet>> direct)
-      implements Attempts.Driver {
+      implements RequestRetries.Driver {
     @Override
     public CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
       return gate.apply(statement).thenCompose(admitted -> direct.apply(statement));
@@ -314,13 +314,13 @@ public final class Requests {
       Statement<?> statement, Sent sent, RetryRule rule) {
     boolean isPlainWrite = !sent.conditional() && !isQuery(statement);
     if (!isPlainWrite || statement.getQueryTimestamp() != Statement.NO_DEFAULT_TIMESTAMP) {
-      return attempts.send(statement, sent, rule);
+      return retries.send(statement, sent, rule);
     }
     // All attempts of a write must have one write time. If the session leaves the time to
     // Cassandra, each attempt would get another one, so the write is not retried.
     long time = session.getContext().getTimestampGenerator().next();
     boolean cassandraSetsTime = time == Statement.NO_DEFAULT_TIMESTAMP;
-    return attempts.send(
+    return retries.send(
         statement.setQueryTimestamp(time), sent, cassandraSetsTime ? SINGLE : rule);
   }
 

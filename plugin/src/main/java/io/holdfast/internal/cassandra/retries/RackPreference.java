@@ -55,7 +55,7 @@ final class RackPreference {
   }
 
   private final String rack;
-  private final Attempts.Driver driver;
+  private final RequestRetries.Driver driver;
   private final Clocks clocks;
   private final SimpleStatement probe;
   private final int maxInFlight;
@@ -70,7 +70,7 @@ final class RackPreference {
   @GuardedBy("this")
   private int inFlight;
 
-  RackPreference(String rack, Attempts.Driver driver, CassandraSettings settings, Clocks clocks) {
+  RackPreference(String rack, RequestRetries.Driver driver, CassandraSettings settings, Clocks clocks) {
     this.rack = rack;
     this.driver = driver;
     this.clocks = clocks;

@@ -13,7 +13,7 @@ import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.requests.Requests;
-import io.holdfast.internal.cassandra.retries.Attempts;
+import io.holdfast.internal.cassandra.retries.RequestRetries;
 import io.holdfast.internal.cassandra.session.Consistency;
 import io.holdfast.internal.cassandra.table.ChecksumIds;
 import io.holdfast.internal.cassandra.table.Columns;
@@ -246,7 +246,7 @@ public final class DurableStatesTable {
   }
 
   /** If there is no row, the answer has none of its columns. */
-  private static Stored storedInstead(Attempts.Answer answer) {
+  private static Stored storedInstead(RequestRetries.Answer answer) {
     Row row = requireNonNull(answer.result().one(), "the answer");
     return row.getColumnDefinitions().contains("revision")
         ? new Stored(row.getLong("revision"), row.getUuid("write_id"), answer.mayFollowOwnAttempt())

@@ -9,7 +9,7 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.requests.GroupedReads;
 import io.holdfast.internal.cassandra.requests.GroupedWrites;
 import io.holdfast.internal.cassandra.requests.Requests;
-import io.holdfast.internal.cassandra.retries.Attempts;
+import io.holdfast.internal.cassandra.retries.RequestRetries;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.ObjectColumns;
@@ -177,6 +177,6 @@ public final class SubjectKeysTable {
         .sendUntilCertain(
             statements.get(statement).bind(values),
             () -> "%s the key of subject '%s'".formatted(operation, subject))
-        .thenApply(Attempts.Answer::result);
+        .thenApply(RequestRetries.Answer::result);
   }
 }

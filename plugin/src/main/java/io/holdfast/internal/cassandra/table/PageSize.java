@@ -37,9 +37,9 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
    * @param recentOfReader the same for this reader
    * @param maxRows the most rows that the reader can use
    */
-  public static PageSize of(long largest, long metByAny, long metByThis, long maxRows) {
-    long recent = Math.max(metByAny, metByThis);
-    long fitting = metByThis == 0 ? firstRows(metByAny) : BYTES / metByThis;
+  public static PageSize of(long largest, long recentOfNode, long recentOfReader, long maxRows) {
+    long recent = Math.max(recentOfNode, recentOfReader);
+    long fitting = recentOfReader == 0 ? firstRows(recentOfNode) : BYTES / recentOfReader;
     long rows = Math.max(1, Math.min(fitting, maxRows));
     long roomOfRow = Math.max(inFlight(largest, recent), held(1, recent));
     return new PageSize(rows, roomOfRow, /* largestBytes= */ held(1, largest));
@@ -54,12 +54,12 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
     return new PageSize(moreRows, Math.min(rowBytes, room), Math.min(largestBytes, room));
   }
 
-  static int firstRows(long metByAny) {
-    if (metByAny == 0) {
+  static int firstRows(long recentOfNode) {
+    if (recentOfNode == 0) {
       return USUAL_FIRST_ROWS;
     }
-    long minRows = Math.max(1, Math.min(MIN_FIRST_ROWS, 2L * BYTES / metByAny));
-    return (int) Math.max(minRows, Math.min(MAX_FIRST_ROWS, FIRST_BYTES / metByAny));
+    long minRows = Math.max(1, Math.min(MIN_FIRST_ROWS, 2L * BYTES / recentOfNode));
+    return (int) Math.max(minRows, Math.min(MAX_FIRST_ROWS, FIRST_BYTES / recentOfNode));
   }
 
   /**

@@ -222,15 +222,15 @@ final class UnrecognizedAppends extends WatchedCall {
     }
     boolean isAboutCommand = isAbout(refusal, streamIds);
     boolean isPassedOn = arrivals.stream().anyMatch(one -> refusal.equals(one.ownRefusal()));
-    Shared unlikeRival = isRecognized ? Shared.PAYLOAD : Shared.METADATA;
-    Shared least = isAboutCommand || isPassedOn ? unlikeRival : Shared.NOTHING;
+    Shared leastSharedByOwnAppend = isRecognized ? Shared.PAYLOAD : Shared.METADATA;
+    Shared least = isAboutCommand || isPassedOn ? leastSharedByOwnAppend : Shared.NOTHING;
     BinaryOperator<Shared> more = BinaryOperator.maxBy(Comparator.<Shared>naturalOrder());
     Map<String, Shared> most = new HashMap<>();
     for (Arrival one : arrivals) {
       if (refusal.equals(one.ownRefusal())) {
         most.put(one.streamId(), Shared.EVENT);
       } else if (isAboutCommand || isAbout(refusal, one.streamsOfAppend())) {
-        most.merge(one.streamId(), more.apply(unlikeRival, one.shared()), more);
+        most.merge(one.streamId(), more.apply(leastSharedByOwnAppend, one.shared()), more);
       }
     }
     return arrivals.stream()

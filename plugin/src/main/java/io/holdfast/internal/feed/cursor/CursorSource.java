@@ -52,7 +52,7 @@ public final class CursorSource extends GraphStage<SourceShape<List<WantedRow>>>
           new AbstractOutHandler() {
             @Override
             public void onPull() {
-              cursor.goOn();
+              cursor.advance();
             }
           });
     }

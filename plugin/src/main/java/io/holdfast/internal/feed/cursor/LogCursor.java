@@ -171,7 +171,7 @@ public final class LogCursor {
 
   /** May be called by any thread. */
   private void wake() {
-    host.execute(this::goOn);
+    host.execute(this::advance);
   }
 
   /**
@@ -186,20 +186,20 @@ public final class LogCursor {
                     fail(interrupted(Stages.unwrap(failure)));
                   } else if (!isStopped) {
                     next.accept(result);
-                    goOn();
+                    advance();
                   }
                 }));
   }
 
   /** Adds the offset at which the reader can resume, unless a row is only partly delivered. */
   private Throwable interrupted(Throwable failure) {
-    return failure instanceof StorageException reason && positions.usedPart() == null
+    return failure instanceof StorageException reason && positions.positionInRow() == null
         ? new FeedInterruptedException(
             FeedPosition.of(positions.current()).in(range.storeId()), reason)
         : failure;
   }
 
-  public void goOn() {
+  public void advance() {
     LogMerge merge = openedMerge;
     TakenRows rows = openedRows;
     if (merge == null || rows == null || isStopped) {

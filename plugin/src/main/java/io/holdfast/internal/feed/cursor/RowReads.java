@@ -9,7 +9,7 @@ import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.feed.logs.LogCache;
-import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.feed.offset.PositionInRow;
 import io.holdfast.internal.feed.order.LogMerge;
 import io.holdfast.internal.feed.order.ReadingPositions;
 import io.holdfast.internal.feed.selection.RowSelection;
@@ -172,7 +172,7 @@ final class RowReads {
       return;
     }
     long next = merge.nextToRead(id);
-    UsedPart used = positions.usedPart();
+    PositionInRow used = positions.positionInRow();
     boolean isUsedUp =
         used != null
             && used.isLastMatch()

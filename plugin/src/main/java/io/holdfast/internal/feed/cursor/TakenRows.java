@@ -3,7 +3,7 @@ package io.holdfast.internal.feed.cursor;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.feed.offset.PositionInRow;
 import io.holdfast.internal.feed.order.LogMerge;
 import io.holdfast.internal.feed.selection.AwaitedEntries.Awaited;
 import io.holdfast.internal.feed.selection.OffsetPruning;
@@ -54,7 +54,7 @@ final class TakenRows {
 
   /** Like {@link RowSelection#pass}, unless the row must be held. */
   void pass(Taken taken, boolean isDecided, List<Awaited> missing, List<WantedRow> wanted) {
-    UsedPart used = selection.positions().usedPart();
+    PositionInRow used = selection.positions().positionInRow();
     if (used != null && taken.voided().contains(used.entry())) {
       // The reader has already delivered events of this batch, so it is stored, even if its writer
       // voided the entry.

@@ -227,7 +227,7 @@ final class UndecidedRows {
    * @return whether it has passed a row
    */
   boolean passDecided(LogMerge merge, TakenRows rows, List<WantedRow> wanted) {
-    boolean isWithinRow = selection.positions().usedPart() != null;
+    boolean isWithinRow = selection.positions().positionInRow() != null;
     if (!isWithinRow) { // The rest of a partly delivered row comes before all other events.
       selection.deliver(awaited.with(Verdict.VALID::equals), wanted);
     }

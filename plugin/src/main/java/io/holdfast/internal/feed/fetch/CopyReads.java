@@ -97,7 +97,7 @@ public final class CopyReads {
    * The number of copies that fetching a log row's batches would bring in, wanted or not. It is 0 if reading the streams is cheaper, because few batches are wanted and few readers could share the rest.
    */
   public int copiesOf(WantedRow row) {
-    long wantedBatches = row.parts().size();
+    long wantedBatches = row.entries().size();
     long savedStreamReads = wantedBatches * Math.max(1, readers.getAsInt());
     return storage.readsCopies() && savedStreamReads * COPIES_PER_STREAM_READ >= row.copies()
         ? row.copies()
@@ -150,7 +150,7 @@ public final class CopyReads {
       this.lanes = lanes;
       for (WantedBatch batch : batches) {
         boolean isCopyCheaper = batch.copies() > 0; // As copiesOf has judged its row.
-        missing.add(isCopyCheaper ? batch.part().entry() : null);
+        missing.add(isCopyCheaper ? batch.selected().entry() : null);
         wanted += isCopyCheaper ? 1 : 0;
       }
       found = new ArrayList<>(Collections.nCopies(batches.size(), null));

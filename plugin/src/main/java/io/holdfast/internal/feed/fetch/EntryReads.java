@@ -40,9 +40,9 @@ public final class EntryReads {
   /**
    * Reads up to {@code reserved} bytes, or joins an equal read that began after {@code readerBegan}.
    */
-  public CompletionStage<Found> read(List<StreamRange> ranges, long room, Moment readerBegan) {
+  public CompletionStage<Found> read(List<StreamRange> ranges, long reserved, Moment readerBegan) {
     return ranges.isEmpty()
         ? completedFuture(Found.NOTHING)
-        : inFlight.share(ranges, readerBegan, () -> storage.readRanges(ranges, parallelism, room));
+        : inFlight.share(ranges, readerBegan, () -> storage.readRanges(ranges, parallelism, reserved));
   }
 }

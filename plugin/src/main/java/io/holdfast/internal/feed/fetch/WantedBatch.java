@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.fetch;
 
-import io.holdfast.internal.feed.selection.EntryPart;
+import io.holdfast.internal.feed.selection.SelectedEntry;
 import io.holdfast.internal.feed.selection.WantedRow;
 
 /**
@@ -10,20 +10,20 @@ import io.holdfast.internal.feed.selection.WantedRow;
  * @param selected the batch's log entry, and the first event that is still wanted
  * @param copies its share of the cost of fetching the row's copies. If 4 batches of a row with 10 copies are wanted, each costs 2.5. It is 0 if the batch is read from its stream
  */
-public record WantedBatch(WantedRow row, EntryPart part, double copies) {
+public record WantedBatch(WantedRow row, SelectedEntry selected, double copies) {
   /**
    * Its weight, in events, in the limit for reading ahead. Its share of the row's copies counts
    * even if they are not fetched, so that readers with different filters keep the same pace.
    */
   public long size() {
-    return Math.max(part.events(), row.copies() / row.parts().size());
+    return Math.max(selected.events(), row.copies() / row.entries().size());
   }
 
   /** The events from a sequence number on, to be read from the stream. */
   public WantedBatch inStreamFrom(long sequenceNr) {
     return new WantedBatch(
         row,
-        new EntryPart(part.entry(), part.index(), Math.max(part.fromSequenceNr(), sequenceNr)),
+        new SelectedEntry(selected.entry(), selected.index(), Math.max(selected.fromSequenceNr(), sequenceNr)),
         0);
   }
 }

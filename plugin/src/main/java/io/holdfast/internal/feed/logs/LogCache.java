@@ -67,7 +67,7 @@ public final class LogCache {
   private final Map<UUID, CachedLogTail> tails = new HashMap<>();
 
   /** For each writer that sends notifications, the end of its log according to the last one. */
-  private final Map<UUID, Long> hintedEnds = new ConcurrentHashMap<>();
+  private final Map<UUID, Long> notifiedEnds = new ConcurrentHashMap<>();
 
   /** For each log in which a read has met a gap, the position below which rows must exist. */
   private final Map<UUID, Long> storedToByLog = new ConcurrentHashMap<>();
@@ -168,7 +168,7 @@ public final class LogCache {
     synchronized (this) {
       tails.remove(writer);
     }
-    hintedEnds.remove(writer);
+    notifiedEnds.remove(writer);
     storedToByLog.remove(writer);
   }
 
@@ -286,7 +286,7 @@ public final class LogCache {
               if (replaceTailIfLater(writer, from, page)) {
                 listeners.wake();
               }
-              followHints(writer);
+              followNotifications(writer);
               return page.rows();
             });
   }
@@ -409,15 +409,15 @@ public final class LogCache {
    *
    * @param end the position after the last row that can be read
    */
-  public void hinted(UUID writer, long end) {
+  public void notified(UUID writer, long end) {
     KnownWriters known = writers.known();
     boolean isNew = known.numberOf(writer).isEmpty();
     if (!isNew && !known.isLiving(writer)) {
       return;
     }
-    hintedEnds.put(writer, end);
+    notifiedEnds.put(writer, end);
     if (!isNew) {
-      followHints(writer);
+      followNotifications(writer);
     } else if (listeners.size() > 0) {
       writers.readNew();
     }
@@ -427,13 +427,13 @@ public final class LogCache {
    * Reads the rows of a log up to the end that the last notification named. Does nothing while no
    * reader waits for them, or if the next row is missing: readers then look for it themselves.
    */
-  private void followHints(UUID writer) {
-    long hintedEnd = hintedEnds.getOrDefault(writer, LogRow.FIRST_POSITION);
+  private void followNotifications(UUID writer) {
+    long notifiedEnd = notifiedEnds.getOrDefault(writer, LogRow.FIRST_POSITION);
     long cachedEnd;
     CompletionStage<List<LogRow>> inFlight;
     synchronized (this) {
       CachedLogTail tail = tails.get(writer);
-      if (tail == null || tail.end() >= hintedEnd || tail.end() < storedTo(writer)) {
+      if (tail == null || tail.end() >= notifiedEnd || tail.end() < storedTo(writer)) {
         return;
       }
       cachedEnd = tail.end();
@@ -444,7 +444,7 @@ public final class LogCache {
     }
     if (inFlight != null) {
       // The read in flight may have begun before the row was stored.
-      inFlight.whenComplete((rows, failure) -> followHints(writer));
+      inFlight.whenComplete((rows, failure) -> followNotifications(writer));
     } else {
       read(writer, cachedEnd, /* isKnownStored= */ false);
     }
@@ -463,17 +463,17 @@ public final class LogCache {
 
   /** Searches for a log's end, beginning where its writer last reported it, if it ever did. */
   CompletionStage<Long> readEnd(RegisteredWriter writer) {
-    long near = Math.max(writer.idleAt(), hintedEnds.getOrDefault(writer.id(), 0L));
+    long near = Math.max(writer.idleAt(), notifiedEnds.getOrDefault(writer.id(), 0L));
     return near == 0 ? storage.readLogEnd(writer.id()) : queries.readEnd(writer.id(), near);
   }
 
   /**
    * Whether a log needs frequent polls: its writer is alive, but has sent no notification for the latest known rows.
    */
-  boolean mayGrowWithoutHint(RegisteredWriter writer) {
-    Long hinted = hintedEnds.get(writer.id());
-    boolean isHinted = hinted != null && endOf(writer).equals(OptionalLong.of(hinted));
-    return !isHinted && !isSilent(writer);
+  boolean mayGrowUnannounced(RegisteredWriter writer) {
+    Long notified = notifiedEnds.get(writer.id());
+    boolean isNotified = notified != null && endOf(writer).equals(OptionalLong.of(notified));
+    return !isNotified && !isSilent(writer);
   }
 
   boolean isSilent(RegisteredWriter writer) {

@@ -85,7 +85,7 @@ final class LogPolls {
 
   private boolean needsEachPoll(RegisteredWriter writer) {
     boolean isNextRowAwaited = logs.endOf(writer).isPresent();
-    return isNextRowAwaited && logs.mayGrowWithoutHint(writer);
+    return isNextRowAwaited && logs.mayGrowUnannounced(writer);
   }
 
   private CompletionStage<Void> readLogs(boolean isFull) {
@@ -95,7 +95,7 @@ final class LogPolls {
     for (RegisteredWriter writer : logs.writers().living()) {
       if (isIdle(writer) || logs.isSilent(writer)) {
         resting.add(writer);
-      } else if (isFull || logs.mayGrowWithoutHint(writer)) {
+      } else if (isFull || logs.mayGrowUnannounced(writer)) {
         reads.add(read(writer, checksDeletions));
       }
     }

@@ -205,7 +205,7 @@ public final class FeedPosition extends FeedOffset {
    */
   public Optional<FeedPosition> beforeEvent() {
     LogPositions before = requireNonNull(logPositions).beforeEvent();
-    UsedPart used = before.usedPart(); // null while the reader scans the streams
+    PositionInRow used = before.positionInRow(); // null while the reader scans the streams
     long sequenceNr =
         used == null ? requireNonNull(before.streams()).sequenceNr() : used.sequenceNr();
     return sequenceNr == 0 ? Optional.empty() : Optional.of(inLogs(store, before, BETWEEN_EVENTS));
@@ -307,7 +307,7 @@ public final class FeedPosition extends FeedOffset {
 
   /** The position after the event at a position of a single log, which has one in each row. */
   public static FeedPosition afterEventInSingleLog(String storeId, long position, long version) {
-    UsedPart event = new UsedPart(LogPositions.FIRST_WRITER, 0, version);
+    PositionInRow event = new PositionInRow(LogPositions.FIRST_WRITER, 0, version);
     return afterRow(storeId, singleLog(position + 1), singleLog(position).at(event));
   }
 

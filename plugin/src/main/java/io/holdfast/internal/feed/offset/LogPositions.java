@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param unread the numbers of the writers of whose logs no row has been used
  * @param positions for each other log, by its writer's number, the position of the first row that
  *     is not completely used; never the first row of the log
- * @param usedPart the part of one row that has been used; it is the first row of its log that is
+ * @param positionInRow the part of one row that has been used; it is the first row of its log that is
  *     not completely used
  * @param streams how far the streams have been read, if they are to be read before the logs; {@code
  *     null} if there are only logs to read
@@ -35,7 +35,7 @@ public record LogPositions(
     long nextWriter,
     NumberRanges unread,
     SortedMap<Long, Long> positions,
-    @Nullable UsedPart usedPart,
+    @Nullable PositionInRow positionInRow,
     @Nullable StreamPlace streams,
     List<EntryPlace> awaited,
     List<DecidedRow> decided) {
@@ -45,8 +45,8 @@ public record LogPositions(
       long nextWriter,
       NumberRanges unread,
       SortedMap<Long, Long> positions,
-      @Nullable UsedPart usedPart) {
-    this(nextWriter, unread, positions, usedPart, null, List.of(), List.of());
+      @Nullable PositionInRow positionInRow) {
+    this(nextWriter, unread, positions, positionInRow, null, List.of(), List.of());
   }
 
   /** Creates the positions from those in all logs that are not finished. */
@@ -86,36 +86,36 @@ public record LogPositions(
   }
 
   /** The same positions, just after an event within a row. */
-  public LogPositions at(UsedPart event) {
+  public LogPositions at(PositionInRow event) {
     return new LogPositions(nextWriter, unread, positions, event, null, awaited, decided);
   }
 
   /** Whether these positions <em>name</em> the last used event: in a row, or in a stream. */
   boolean namesEvent() {
-    return usedPart != null || (streams != null && !streams.equals(StreamPlace.BEGINNING));
+    return positionInRow != null || (streams != null && !streams.equals(StreamPlace.BEGINNING));
   }
 
   boolean isLastMatch() {
-    return usedPart != null && usedPart.isLastMatch();
+    return positionInRow != null && positionInRow.isLastMatch();
   }
 
   LogPositions withLastMatch(boolean isLast) {
-    return usedPart == null ? this : at(usedPart.withLastMatch(isLast));
+    return positionInRow == null ? this : at(positionInRow.withLastMatch(isLast));
   }
 
   /** Whether both name the same event, however far they have read other logs. */
   boolean namesSameEvent(LogPositions other) {
-    return usedPart == null
+    return positionInRow == null
         ? Objects.equals(streams, other.streams)
-        : usedPart.endsWithSameEvent(other.usedPart)
-            && firstNeeded(usedPart.writer()) == other.firstNeeded(usedPart.writer());
+        : positionInRow.endsWithSameEvent(other.positionInRow)
+            && firstNeeded(positionInRow.writer()) == other.firstNeeded(positionInRow.writer());
   }
 
   /** The positions from which the event that these name is read again. */
   LogPositions beforeEvent() {
-    return usedPart == null
+    return positionInRow == null
         ? withStreams(requireNonNull(streams).beforeEvent())
-        : at(usedPart.beforeEvent());
+        : at(positionInRow.beforeEvent());
   }
 
   /** The same positions, with the streams to read before the logs. */
@@ -130,11 +130,11 @@ public record LogPositions(
 
   public LogPositions awaiting(Collection<EntryPlace> entries) {
     return new LogPositions(
-        nextWriter, unread, positions, usedPart, streams, List.copyOf(entries), decided);
+        nextWriter, unread, positions, positionInRow, streams, List.copyOf(entries), decided);
   }
 
   public LogPositions withDecided(List<DecidedRow> rows) {
-    return new LogPositions(nextWriter, unread, positions, usedPart, streams, awaited, rows);
+    return new LogPositions(nextWriter, unread, positions, positionInRow, streams, awaited, rows);
   }
 
   /** Moves the positions back to the rows of awaited entries, which the reader still needs. */
@@ -172,6 +172,6 @@ public record LogPositions(
       earlier.put(writer, position);
     }
     NumberRanges nowUnread = needsWholeLog ? unread.with(writer, writer) : unread;
-    return new LogPositions(nextWriter, nowUnread, earlier, usedPart, streams, awaited, List.of());
+    return new LogPositions(nextWriter, nowUnread, earlier, positionInRow, streams, awaited, List.of());
   }
 }

@@ -19,7 +19,7 @@ final class LogPositionsText {
 
   private static final String AWAITED = "@w";
 
-  /** The flags of a {@link UsedPart} are leading zeros, which earlier builds accept and drop. */
+  /** The flags of a {@link PositionInRow} are leading zeros, which earlier builds accept and drop. */
   private static final String FLAG = "0";
 
   private static final String LEFT_OUT = FLAG + FLAG;
@@ -37,11 +37,11 @@ final class LogPositionsText {
     if (!logs.isEmpty()) {
       text.append(':').append(String.join(",", logs.values()));
     }
-    UsedPart usedPart = logPositions.usedPart();
-    if (usedPart != null) {
-      text.append('@').append(usedPart.keepsAwaited() ? FLAG : "");
-      text.append(usedPart.writer()).append('.').append(usedPart.entry());
-      text.append('.').append(usedPart.isLastMatch() ? FLAG : "").append(usedPart.sequenceNr());
+    PositionInRow positionInRow = logPositions.positionInRow();
+    if (positionInRow != null) {
+      text.append('@').append(positionInRow.keepsAwaited() ? FLAG : "");
+      text.append(positionInRow.writer()).append('.').append(positionInRow.entry());
+      text.append('.').append(positionInRow.isLastMatch() ? FLAG : "").append(positionInRow.sequenceNr());
     }
     StreamPlace streams = logPositions.streams();
     if (streams != null) {
@@ -132,25 +132,25 @@ final class LogPositionsText {
     String used = text.substring(at + 1);
     return StreamPlace.isText(used)
         ? logPositions.withStreams(StreamPlace.parse(used))
-        : logPositions.at(usedPart(used, logPositions));
+        : logPositions.at(positionInRow(used, logPositions));
   }
 
-  private static UsedPart usedPart(String text, LogPositions logPositions) {
+  private static PositionInRow positionInRow(String text, LogPositions logPositions) {
     String[] parts = text.split("\\.", -1);
-    UsedPart usedPart =
-        new UsedPart(
+    PositionInRow positionInRow =
+        new PositionInRow(
             positiveNumber(parts[0]),
             Integer.parseInt(parts[1]),
             positiveNumber(parts[2]),
             text.startsWith(FLAG),
             parts[2].startsWith(FLAG));
     boolean isOpen =
-        logPositions.positions().containsKey(usedPart.writer())
-            || logPositions.unread().contains(usedPart.writer());
-    if (parts.length != 3 || usedPart.entry() < 0 || !isOpen) {
+        logPositions.positions().containsKey(positionInRow.writer())
+            || logPositions.unread().contains(positionInRow.writer());
+    if (parts.length != 3 || positionInRow.entry() < 0 || !isOpen) {
       throw new IllegalArgumentException(text);
     }
-    return usedPart;
+    return positionInRow;
   }
 
   private static long positiveNumber(String text) {

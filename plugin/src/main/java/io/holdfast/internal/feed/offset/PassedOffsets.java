@@ -42,10 +42,10 @@ public final class PassedOffsets {
 
   /** Moves positions from just before an event to just after it, in the scan or in a log row. */
   private static LogPositions afterWholeEvent(LogPositions before, ParkedEvent event) {
-    UsedPart used = before.usedPart();
+    PositionInRow used = before.positionInRow();
     return used == null
         ? before.withStreams(new StreamPlace(event.streamId(), event.version()))
-        : before.at(new UsedPart(used.writer(), used.entry(), event.version()));
+        : before.at(new PositionInRow(used.writer(), used.entry(), event.version()));
   }
 
   private static boolean hasReached(LogPositions reader, LogPositions event) {
@@ -66,12 +66,12 @@ public final class PassedOffsets {
 
   /** If both stand in the same log row, compares their entries, and then their events. */
   private static boolean hasReachedWithinRow(LogPositions reader, LogPositions event) {
-    UsedPart needed = event.usedPart();
+    PositionInRow needed = event.positionInRow();
     if (needed == null
         || reader.firstNeeded(needed.writer()) > event.firstNeeded(needed.writer())) {
       return true;
     }
-    UsedPart used = reader.usedPart();
+    PositionInRow used = reader.positionInRow();
     return used != null
         && used.writer() == needed.writer()
         && (used.entry() == needed.entry()

@@ -10,11 +10,11 @@
  * 7        the logs from writer 7 on are not begun                   nextWriter
  * 2.40     log 2 continues with row 40                               positions
  * 4-5      logs 4 and 5 are not begun; 1, 3 and 6 are finished       unread
- * 2.3.17   row 40 of log 2 is used up to event 17 of its entry 3     usedPart
+ * 2.3.17   row 40 of log 2 is used up to event 17 of its entry 3     positionInRow
  * p1       event 17 is split, and only its first part is used        usedEventParts
  * }</pre>
  *
- * <p>So a {@link UsedPart} is a part of a <em>row</em>, while upcasters and adapters split an
+ * <p>So a {@link PositionInRow} is a part of a <em>row</em>, while upcasters and adapters split an
  * <em>event</em> into parts. A reader that scans all streams before the logs has a {@link
  * StreamPlace} instead of a used part. A <em>merged</em> offset ({@link SliceOffsets}) has a whole
  * offset for each range of slices.

@@ -4,7 +4,7 @@ package io.holdfast.internal.feed.order;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.internal.feed.logs.FeedRange;
-import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.feed.offset.PositionInRow;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.MergedLogs;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  *
  * <p>Each start of a node creates a new log, so there may be thousands, but a log costs nothing until it is opened. The logs of running writers (living logs) are opened at once. Those that have ended are opened a few at a time: the oldest first, and any on which rows of other logs depend.
  *
- * <p>For the reader, a log is unread until it has passed a row, and finished when it has passed all. A reader's range may stop before a log's end; {@code isAtEnd} always refers to that range. Positions identify a log by its writer's number. A reader that resumes in the middle of a row also has a {@link UsedPart}.
+ * <p>For the reader, a log is unread until it has passed a row, and finished when it has passed all. A reader's range may stop before a log's end; {@code isAtEnd} always refers to that range. Positions identify a log by its writer's number. A reader that resumes in the middle of a row also has a {@link PositionInRow}.
  *
  * <p>The reader's cursor repeats these calls: {@link #update} the open logs, {@link #add} rows to each that {@link #needsRows}, {@link #take} the next row, and {@link #pass} it.
  */
@@ -55,7 +55,7 @@ public final class LogMerge {
         new MergedLogs(id -> positions.isFinished(writers.numberOf(id).orElse(Long.MAX_VALUE)));
     positions.begun().forEach(this::openLog); // the partly read logs
     openLiving(RegisteredWriter.FIRST_NUMBER);
-    UsedPart part = positions.usedPart();
+    PositionInRow part = positions.positionInRow();
     if (part != null) {
       openIfUnread(part.writer());
     }
@@ -155,7 +155,7 @@ public final class LogMerge {
   private OptionalLong finishOf(UUID id) {
     long number = numberOf(id);
     OptionalLong end = writers.get(number).end();
-    UsedPart used = positions.usedPart();
+    PositionInRow used = positions.positionInRow();
     return end.isPresent() && used != null && used.writer() == number
         ? OptionalLong.of(Math.max(end.getAsLong(), positions.of(number) + 1))
         : end;
@@ -170,7 +170,7 @@ public final class LogMerge {
 
   /** Whether the reader knows of a row that it has not taken. */
   public boolean isBehind() {
-    return positions.usedPart() != null || open.keySet().stream().anyMatch(this::hasUntakenRow);
+    return positions.positionInRow() != null || open.keySet().stream().anyMatch(this::hasUntakenRow);
   }
 
   private boolean hasUntakenRow(UUID id) {
@@ -231,7 +231,7 @@ public final class LogMerge {
    * @param reading the logs with a read in flight, which may turn out to have the oldest row
    */
   public Optional<Taken> take(Set<UUID> reading) {
-    UsedPart used = positions.usedPart();
+    PositionInRow used = positions.positionInRow();
     if (used != null) {
       UUID id = writers.get(used.writer()).id();
       return open.containsKey(id) ? merged.take(id) : Optional.empty();
@@ -243,7 +243,7 @@ public final class LogMerge {
    * The next row of a log, if all that it waits for is a later row with its entries' outcomes.
    */
   public Optional<LogRow> undecided(UUID id) {
-    UsedPart used = positions.usedPart();
+    PositionInRow used = positions.positionInRow();
     return open.containsKey(id) && (used == null || used.writer() == numberOf(id))
         ? merged.undecided(id)
         : Optional.empty();

@@ -7,7 +7,7 @@ import io.holdfast.internal.feed.offset.DecidedRow;
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.NumberRanges;
-import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.feed.offset.PositionInRow;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.Collection;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ public final class ReadingPositions {
   private long nextWriter;
   private NumberRanges unread;
   private final SortedMap<Long, Long> positions;
-  private @Nullable UsedPart usedPart;
+  private @Nullable PositionInRow positionInRow;
   private List<EntryPlace> awaited;
   private List<DecidedRow> decided;
   private final Set<Long> closed = new HashSet<>();
@@ -42,7 +42,7 @@ public final class ReadingPositions {
     this.nextWriter = begin.nextWriter();
     this.unread = begin.unread();
     this.positions = new TreeMap<>(begin.positions());
-    this.usedPart = begin.usedPart();
+    this.positionInRow = begin.positionInRow();
     this.awaited = begin.awaited();
     this.decided = begin.decided();
   }
@@ -72,8 +72,8 @@ public final class ReadingPositions {
   /**
    * Where the reader resumes within its next row; null if it starts between rows.
    */
-  public @Nullable UsedPart usedPart() {
-    return usedPart;
+  public @Nullable PositionInRow positionInRow() {
+    return positionInRow;
   }
 
   /**
@@ -108,7 +108,7 @@ public final class ReadingPositions {
   void use(long writer, long position, long next) {
     assert position == of(writer) && !isFinished(writer)
         : WHOLE_FEED.violated("an offset moves row by row", current());
-    usedPart = null;
+    positionInRow = null;
     unread = unread.without(writer);
     positions.put(writer, next);
     current = null;

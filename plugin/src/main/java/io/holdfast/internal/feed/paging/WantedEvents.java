@@ -17,7 +17,7 @@ import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.feed.fetch.CopyReads;
 import io.holdfast.internal.feed.fetch.EntryReads;
 import io.holdfast.internal.feed.fetch.WantedBatch;
-import io.holdfast.internal.feed.selection.EntryPart;
+import io.holdfast.internal.feed.selection.SelectedEntry;
 import io.holdfast.internal.feed.selection.WantedRow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ import java.util.function.LongConsumer;
 /**
  * The queue of batches that one feed reader has selected from the writer logs, and a cursor that fetches their events page by page. {@link FeedPages} adds rows and asks for pages; rows may be added while a page is read.
  *
- * <p>Most events come from <em>copies</em>: writers store small batches a second time, in the order of their log, so that one request fetches many. The other batches are read from their streams. A {@link Window} plans those reads, and restores the feed's order.
+ * <p>Most events come from <em>copies</em>: writers store small batches a second time, in the order of their log, so that one request fetches many. The other batches are read from their streams. A {@link PagePlan} plans those reads, and restores the feed's order.
  *
  * <p>The sizes of events are unknown before the read. So a page takes as many batches as the {@link Estimate} allows, and reserves memory for them. If they do not fit, the page is truncated, and the remaining batches return to the queue.
  */
@@ -43,7 +43,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   private record Estimate(long eventBytes, long maxEvents, int largestRow) {
     static final Estimate FIRST = new Estimate(64 << 10, Long.MAX_VALUE, 0);
 
-    Estimate after(List<WantedBatch> batches, Window.Page page, Found found) {
+    Estimate after(List<WantedBatch> batches, PagePlan.Page page, Found found) {
       int delivered = page.events().size();
       long averageBytes = 1 + (delivered == 0 ? eventBytes / 2 : page.bytes() / delivered);
       long fitted = events(batches) - events(page.rest());
@@ -87,9 +87,9 @@ public final class WantedEvents implements PageCursor<FeedRow> {
 
   synchronized void add(WantedRow row) {
     // A read fetches all copies of a row, wanted or not. Its wanted batches share that cost.
-    double copiesPerBatch = (double) copyReads.copiesOf(row) / row.parts().size();
-    for (EntryPart part : row.parts()) {
-      unread.add(new WantedBatch(row, part, part.entry().copy() == null ? 0 : copiesPerBatch));
+    double copiesPerBatch = (double) copyReads.copiesOf(row) / row.entries().size();
+    for (SelectedEntry selected : row.entries()) {
+      unread.add(new WantedBatch(row, selected, selected.entry().copy() == null ? 0 : copiesPerBatch));
       size += unread.getLast().size();
     }
   }
@@ -114,7 +114,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     long events = 0;
     double copies = 0;
     for (WantedBatch batch : unread) {
-      events += batch.part().events();
+      events += batch.selected().events();
       if (!batches.isEmpty() && (events > maxEvents || copies + batch.copies() > maxCopies)) {
         break;
       }
@@ -128,12 +128,12 @@ public final class WantedEvents implements PageCursor<FeedRow> {
    * Describes the read and the memory that it needs. The batches stay queued until it is sent.
    */
   private Request<FeedRow> requestFor(List<WantedBatch> batches, double copiesToFetch) {
-    String operation = EventPages.operation(batches.get(0).part().entry().persistenceId());
+    String operation = EventPages.operation(batches.get(0).selected().entry().persistenceId());
     if (removed.needsCheck(batches)) { // First drops the batches of streams that a truncation has emptied.
       return new Request<>(
           operation,
           Need.of(0),
-          room ->
+          reservation ->
               removed
                   .check(dequeue(batches))
                   .thenAccept(this::putBack)
@@ -141,30 +141,30 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     }
     if (copiesToFetch > 0) {
       Need need = copyReads.need((long) copiesToFetch, /* decoded= */ batches.size());
-      return new Request<>(operation, need, room -> readCopies(dequeue(batches), room));
+      return new Request<>(operation, need, reservation -> readCopies(dequeue(batches), reservation));
     }
-    Window window = new Window(batches, /* copies= */ List.of());
-    Need need = streamReads.need(window.ranges(), estimate.largestRow());
+    PagePlan plan = new PagePlan(batches, /* copies= */ List.of());
+    Need need = streamReads.need(plan.ranges(), estimate.largestRow());
     long heldByCopies = 0;
     return new Request<>(
-        operation, need, room -> readStreams(dequeue(batches), window, room, heldByCopies));
+        operation, need, reservation -> readStreams(dequeue(batches), plan, reservation, heldByCopies));
   }
 
   /**
    * Reads the copies, and then grows the reservation for the other batches, which may be refused.
    */
-  private CompletionStage<List<FeedRow>> readCopies(List<WantedBatch> batches, Reservation room) {
+  private CompletionStage<List<FeedRow>> readCopies(List<WantedBatch> batches, Reservation reservation) {
     Lanes lanes = Lanes.ofSlices(filter.sliceRange().min(), filter.sliceRange().max());
     return copyReads
         .read(batches, lanes, readerBegan)
         .thenCompose(
             copied -> {
-              Window window = new Window(batches, copied.batches());
+              PagePlan plan = new PagePlan(batches, copied.batches());
               long held = PageSize.held(copied.events(), copied.bytes());
-              Need uncopied = streamReads.need(window.ranges(), estimate.largestRow());
-              return room.resize(new Need(held + uncopied.least(), held + uncopied.most()))
-                  ? readStreams(batches, window, room, held)
-                  : completedFuture(retryFromStreams(batches, room));
+              Need uncopied = streamReads.need(plan.ranges(), estimate.largestRow());
+              return reservation.resize(new Need(held + uncopied.least(), held + uncopied.most()))
+                  ? readStreams(batches, plan, reservation, held)
+                  : completedFuture(retryFromStreams(batches, reservation));
             });
   }
 
@@ -172,15 +172,15 @@ public final class WantedEvents implements PageCursor<FeedRow> {
    * Reads the batches without copies from their streams, within the remaining reserved memory.
    */
   private CompletionStage<List<FeedRow>> readStreams(
-      List<WantedBatch> batches, Window window, Reservation room, long heldByCopies) {
+      List<WantedBatch> batches, PagePlan plan, Reservation reservation, long heldByCopies) {
     return streamReads
-        .read(window.ranges(), room.bytes() - heldByCopies, readerBegan)
+        .read(plan.ranges(), reservation.bytes() - heldByCopies, readerBegan)
         .thenApply(
             found -> {
-              Window.Page page = window.page(found.parts(), filter);
+              PagePlan.Page page = plan.page(found.parts(), filter);
               estimate = estimate.after(batches, page, found);
-              if (!room.resize(heldByCopies + found.heldBytes())) {
-                return retryFromStreams(batches, room);
+              if (!reservation.resize(heldByCopies + found.heldBytes())) {
+                return retryFromStreams(batches, reservation);
               }
               putBack(page.rest());
               onDeleted.accept(page.deleted());
@@ -191,9 +191,9 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   /**
    * Requeues a page that is too large. It will be read from the streams, which works with any size.
    */
-  private List<FeedRow> retryFromStreams(List<WantedBatch> batches, Reservation room) {
+  private List<FeedRow> retryFromStreams(List<WantedBatch> batches, Reservation reservation) {
     putBack(batches.stream().map(batch -> batch.inStreamFrom(/* sequenceNr= */ 0)).toList());
-    room.resize(0);
+    reservation.resize(0);
     return List.of();
   }
 
@@ -212,6 +212,6 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   }
 
   private static long events(List<WantedBatch> batches) {
-    return batches.stream().mapToLong(batch -> batch.part().events()).sum();
+    return batches.stream().mapToLong(batch -> batch.selected().events()).sum();
   }
 }

@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.LogPositions;
-import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.feed.offset.PositionInRow;
 import io.holdfast.internal.memory.RecentEntries;
 import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -62,7 +62,7 @@ public final class Repeats {
     }
     Map<Integer, LogEntry> suspects = new TreeMap<>();
     Set<Integer> repeated = ConcurrentHashMap.newKeySet();
-    UsedPart used = selection.positions().usedPart();
+    PositionInRow used = selection.positions().positionInRow();
     taken.forEach(
         (entry, index) -> {
           if (entry.isState() || !selection.filter().selects(entry)) {

@@ -5,7 +5,7 @@ import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
-import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.feed.offset.PositionInRow;
 import io.holdfast.internal.feed.order.LogMerge;
 import io.holdfast.internal.feed.order.ReadingPositions;
 import io.holdfast.internal.feed.selection.AwaitedEntries.Awaited;
@@ -24,7 +24,7 @@ import java.util.Optional;
 /**
  * Applies one feed reader's filter to each row of the writer logs, and advances the reader's positions past the row. A row lists batches of events. The matching ones become a {@link WantedRow}, whose events a later stage fetches. Not thread-safe.
  *
- * <p>This class also defines each event's offset. It consists of the positions before the row and a {@link UsedPart} such as "entry 3, event 17", after which a restarted reader resumes. The row's last event gets the positions after the row.
+ * <p>This class also defines each event's offset. It consists of the positions before the row and a {@link PositionInRow} such as "entry 3, event 17", after which a restarted reader resumes. The row's last event gets the positions after the row.
  *
  * <p>Rarely, a reader must pass an entry whose event is not stored yet but may still arrive. Such entries are kept in {@link AwaitedEntries}, and delivered later.
  */
@@ -67,8 +67,8 @@ public record RowSelection(
       LogEntry entry = one.entry();
       if (filter.wants(entry, entry.firstSequenceNr())) {
         FeedPosition after = FeedPosition.afterRow(storeId, positions.current(), before);
-        WantedRow.Offsets onlyOffset = (part, sequenceNr) -> after;
-        EntryPart event = new EntryPart(entry, /* index= */ 0, entry.firstSequenceNr());
+        WantedRow.Offsets onlyOffset = (selected, sequenceNr) -> after;
+        SelectedEntry event = new SelectedEntry(entry, /* index= */ 0, entry.firstSequenceNr());
         wanted.add(new WantedRow(onlyOffset, after, List.of(event)));
       }
     }
@@ -76,7 +76,7 @@ public record RowSelection(
 
   /** Whether the reader needs to know the outcome of an entry of the next row. */
   public boolean needs(long writerNr, LogRow row, int index) {
-    UsedPart used = positions.usedPart();
+    PositionInRow used = positions.positionInRow();
     return filter.selects(row.entries().get(index))
         && (used == null || index > used.entry())
         && !isAwaited(writerNr, row, index);
@@ -93,8 +93,8 @@ public record RowSelection(
       Taken taken, boolean isDecided, List<Awaited> relogged, LogMerge logs) {
     measurements.add(Quantity.FEED_ROWS, 1);
     long writerNr = logs.numberOf(taken.writer());
-    List<EntryPart> wanted = wantedParts(taken, writerNr);
-    UsedPart resumed = positions.usedPart();
+    List<SelectedEntry> wanted = selectEntries(taken, writerNr);
+    PositionInRow resumed = positions.positionInRow();
     LogPositions before = wanted.isEmpty() ? null : positions.current();
     Map<Integer, LogPositions> atEntries =
         isDecided || !relogged.isEmpty()
@@ -111,9 +111,9 @@ public record RowSelection(
     }
     boolean keepsAwaited =
         !taken.row().adopted().isEmpty() && (resumed == null || resumed.keepsAwaited());
-    EntryPart last = wanted.get(wanted.size() - 1);
-    UsedPart lastEvent =
-        new UsedPart(writerNr, last.index(), last.entry().lastSequenceNr(), keepsAwaited);
+    SelectedEntry last = wanted.get(wanted.size() - 1);
+    PositionInRow lastEvent =
+        new PositionInRow(writerNr, last.index(), last.entry().lastSequenceNr(), keepsAwaited);
     // The offset after the row also names the event to which it belongs.
     FeedPosition after =
         FeedPosition.afterRow(
@@ -121,9 +121,9 @@ public record RowSelection(
             positions.current(),
             atEntries.getOrDefault(last.index(), before).at(lastEvent));
     WantedRow.Offsets withinRow =
-        (part, sequenceNr) -> {
-          UsedPart used = new UsedPart(writerNr, part.index(), sequenceNr, keepsAwaited);
-          return FeedPosition.of(atEntries.getOrDefault(part.index(), before).at(used)).in(storeId);
+        (selected, sequenceNr) -> {
+          PositionInRow used = new PositionInRow(writerNr, selected.index(), sequenceNr, keepsAwaited);
+          return FeedPosition.of(atEntries.getOrDefault(selected.index(), before).at(used)).in(storeId);
         };
     return Optional.of(new WantedRow(withinRow, after, wanted, countCopies(taken, wanted)));
   }
@@ -134,7 +134,7 @@ public record RowSelection(
   private Map<Integer, LogPositions> passEntries(
       Taken taken, long writerNr, boolean isDecided, List<Awaited> relogged) {
     Map<Integer, LogPositions> atEntries = new HashMap<>();
-    UsedPart resumed = positions.usedPart();
+    PositionInRow resumed = positions.positionInRow();
     taken.forEach(
         (entry, index) -> {
           relogged.stream()
@@ -158,9 +158,9 @@ public record RowSelection(
     positions.decide(decided.inOffset());
   }
 
-  private List<EntryPart> wantedParts(Taken taken, long writerNr) {
-    UsedPart used = positions.usedPart();
-    List<EntryPart> wanted = new ArrayList<>();
+  private List<SelectedEntry> selectEntries(Taken taken, long writerNr) {
+    PositionInRow used = positions.positionInRow();
+    List<SelectedEntry> wanted = new ArrayList<>();
     taken.forEach(
         (entry, index) -> {
           long from = entry.firstSequenceNr();
@@ -169,7 +169,7 @@ public record RowSelection(
             from = index < used.entry() ? Long.MAX_VALUE : used.sequenceNr() + 1;
           }
           if (!isAwaited(writerNr, taken.row(), index) && filter.wants(entry, from)) {
-            wanted.add(new EntryPart(entry, index, from));
+            wanted.add(new SelectedEntry(entry, index, from));
           }
         });
     return wanted;
@@ -178,9 +178,9 @@ public record RowSelection(
   /**
    * Counts the row's batches that have a cached copy. All are fetched together, wanted or not.
    */
-  private static int countCopies(Taken taken, List<EntryPart> wanted) {
+  private static int countCopies(Taken taken, List<SelectedEntry> wanted) {
     int copies = 0;
-    if (wanted.stream().anyMatch(part -> part.entry().copy() != null)) {
+    if (wanted.stream().anyMatch(selected -> selected.entry().copy() != null)) {
       for (LogEntry entry : taken.row().entries()) {
         copies += entry.copy() == null ? 0 : 1;
       }

@@ -2,7 +2,7 @@
 package io.holdfast.internal.feed.selection;
 
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.feed.offset.PositionInRow;
 import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.memory.RecentEntries;
 import io.holdfast.internal.metrics.Measurements;
@@ -50,7 +50,7 @@ public final class SeenStreams {
 
     @Override
     public boolean isOneTag() {
-      return UsedPart.isOneTag(filter);
+      return PositionInRow.isOneTag(filter);
     }
 
     @Override

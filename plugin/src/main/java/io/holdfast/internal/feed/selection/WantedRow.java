@@ -10,20 +10,20 @@ import java.util.List;
  * @param entries the selected entries, in order; at least one
  * @param copies how many of the row's batches are also cached as <em>copies</em>, which are fetched for the whole row at once. Unselected batches count, too; 0 if no selected batch has a copy
  */
-public record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts, int copies) {
-  public WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts) {
-    this(offsets, after, parts, 0);
+public record WantedRow(Offsets offsets, FeedOffset after, List<SelectedEntry> entries, int copies) {
+  public WantedRow(Offsets offsets, FeedOffset after, List<SelectedEntry> entries) {
+    this(offsets, after, entries, 0);
   }
 
   /** Makes the offset after any event but the row's last. */
   public interface Offsets {
-    FeedOffset after(EntryPart part, long sequenceNr);
+    FeedOffset after(SelectedEntry selected, long sequenceNr);
   }
 
   long events() {
     long events = 0;
-    for (EntryPart part : parts) {
-      events += part.events();
+    for (SelectedEntry selected : entries) {
+      events += selected.events();
     }
     return events;
   }
@@ -33,16 +33,16 @@ public record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts
    * readers with different filters stay close enough to share pages.
    */
   public long size() {
-    return Math.max(events(), Math.max(parts.size(), copies));
+    return Math.max(events(), Math.max(entries.size(), copies));
   }
 
-  public boolean isLast(EntryPart part) {
-    return part.index() == parts.get(parts.size() - 1).index();
+  public boolean isLast(SelectedEntry selected) {
+    return selected.index() == entries.get(entries.size() - 1).index();
   }
 
-  public FeedOffset offsetAfter(EntryPart part, long sequenceNr) {
-    return isLast(part) && sequenceNr == part.entry().lastSequenceNr()
+  public FeedOffset offsetAfter(SelectedEntry selected, long sequenceNr) {
+    return isLast(selected) && sequenceNr == selected.entry().lastSequenceNr()
         ? after
-        : offsets.after(part, sequenceNr);
+        : offsets.after(selected, sequenceNr);
   }
 }

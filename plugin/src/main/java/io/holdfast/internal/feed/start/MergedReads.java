@@ -13,7 +13,7 @@ import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.SliceOffsets.Range;
-import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.feed.offset.PositionInRow;
 import io.holdfast.internal.feed.paging.FeedRow;
 import io.holdfast.internal.feed.selection.DecidedRows;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -105,7 +105,7 @@ public record MergedReads(
   private static List<DecidedRow> decidedIn(Range range) {
     LogPositions last = range.offset().logPositions().orElseThrow();
     List<DecidedRow> rows = new ArrayList<>(last.decided());
-    UsedPart used = last.usedPart();
+    PositionInRow used = last.positionInRow();
     if (used != null) {
       EntryPlace entry =
           new EntryPlace(used.writer(), last.firstNeeded(used.writer()), used.entry());

@@ -17,7 +17,7 @@ import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.StreamPlace;
 import io.holdfast.internal.feed.paging.FeedPages;
 import io.holdfast.internal.feed.paging.FeedRow;
-import io.holdfast.internal.feed.selection.EntryPart;
+import io.holdfast.internal.feed.selection.SelectedEntry;
 import io.holdfast.internal.feed.selection.SeenStreams;
 import io.holdfast.internal.feed.selection.WantedRow;
 import io.holdfast.internal.fence.FenceStorage;
@@ -200,7 +200,7 @@ public final class StreamReads {
       }
     }
     if (scannedTo < last) {
-      EntryPart unscanned = new EntryPart(entry, /* index= */ 0, Math.max(first, scannedTo + 1));
+      SelectedEntry unscanned = new SelectedEntry(entry, /* index= */ 0, Math.max(first, scannedTo + 1));
       WantedRow.Offsets offsets = (part, sequenceNr) -> offsetAfter(id, sequenceNr);
       toRead.add(new WantedRow(offsets, offsetAfter(id, last), List.of(unscanned)));
     }

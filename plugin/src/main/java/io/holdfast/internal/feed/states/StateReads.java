@@ -21,7 +21,7 @@ import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.StreamPlace;
-import io.holdfast.internal.feed.selection.EntryPart;
+import io.holdfast.internal.feed.selection.SelectedEntry;
 import io.holdfast.internal.feed.selection.WantedRow;
 import io.holdfast.internal.memory.RecentEntries;
 import io.holdfast.internal.writerlog.KnownWriters;
@@ -236,9 +236,9 @@ public final class StateReads {
     }
 
     private static List<Write> writes(WantedRow row, Moment met) {
-      List<Write> writes = new ArrayList<>(row.parts().size());
-      for (EntryPart part : row.parts()) {
-        boolean isLast = writes.size() == row.parts().size() - 1;
+      List<Write> writes = new ArrayList<>(row.entries().size());
+      for (SelectedEntry part : row.entries()) {
+        boolean isLast = writes.size() == row.entries().size() - 1;
         long revision = part.fromSequenceNr();
         FeedOffset after = isLast ? row.after() : row.offsets().after(part, revision);
         writes.add(new Write(part.entry(), after, met));

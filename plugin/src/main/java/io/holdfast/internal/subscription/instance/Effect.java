@@ -28,19 +28,19 @@ sealed interface Effect {
   /**
    * Checks that nobody else has changed the stored progress, as a restore or a rebuild does.
    */
-  record Inspect(Orders orders, FeedOffset offset) implements Step {}
+  record Inspect(DesiredState desired, FeedOffset offset) implements Step {}
 
   /**
    * Passes events from the front of a list to the handler, unless they must wait.
-   * @param orders the subscription's desired state
+   * @param desired the subscription's desired state
    * @param from the offset before the events
    * @param attempts the failures that count against the first event
    * @param failures all failures since an event was last handled or parked
    */
-  record Offer(Orders orders, FeedOffset from, List<Delivery> events, int attempts, int failures)
+  record Offer(DesiredState desired, FeedOffset from, List<Delivery> events, int attempts, int failures)
       implements Step {}
 
-  record Park(Orders orders, InstanceInput.MustPark parking) implements Step {}
+  record Park(DesiredState desired, InstanceInput.MustPark parking) implements Step {}
 
   /**
    * Advances an idle instance to the offset that {@link Seek} has found, so old logs can be deleted.
@@ -53,7 +53,7 @@ sealed interface Effect {
   record HandOver(Subscription old, FeedOffset reported) implements Step {}
 
   /** Begins to read the feed. */
-  record Follow(Orders orders, FeedOffset from) implements Effect {}
+  record Follow(DesiredState desired, FeedOffset from) implements Effect {}
 
   /** Asks the feed for the next deliveries. */
   record Demand() implements Effect {}
@@ -64,7 +64,7 @@ sealed interface Effect {
   /**
    * Looks for a later offset to which an idle instance can skip without missing an event.
    */
-  record Seek(Orders orders, FeedOffset from) implements Effect {}
+  record Seek(DesiredState desired, FeedOffset from) implements Effect {}
 
   /**
    * Stores the checkpoint and status in the instance's row.
@@ -84,12 +84,12 @@ sealed interface Effect {
   /**
    * Makes callers of {@code awaitHandled} wait, because a reset or restore may have undone events.
    */
-  record Doubt() implements Effect {}
+  record SuspendAnswers() implements Effect {}
 
   /**
    * Lets those callers be answered again, because the instance knows its offset.
    */
-  record Begin() implements Effect {}
+  record ResumeAnswers() implements Effect {}
 
   /**
    * Tells the callers of {@code awaitHandled} that these events are done.

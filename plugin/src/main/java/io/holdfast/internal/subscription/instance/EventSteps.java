@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
-import static io.holdfast.internal.subscription.instance.InstanceInput.Signal.DISPLACED;
+import static io.holdfast.internal.subscription.instance.InstanceInput.Signal.OUTDATED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -130,7 +130,7 @@ final class EventSteps {
         .exceptionallyCompose(failure -> retract.get().thenCompose(done -> failedFuture(failure)))
         .thenCompose(
             found ->
-                found.isEmpty() ? completedFuture(DISPLACED) : openAt(found.get(), generation));
+                found.isEmpty() ? completedFuture(OUTDATED) : openAt(found.get(), generation));
   }
 
   private CompletionStage<InstanceInput> openAt(FeedOffset offset, UUID generation) {
@@ -148,7 +148,7 @@ final class EventSteps {
       Supplier<CompletionStage<InstanceInput>> next) {
     return erasureStep
         .orElse(completedFuture(true))
-        .thenCompose(mayGoOn -> mayGoOn ? next.get() : completedFuture(DISPLACED));
+        .thenCompose(mayGoOn -> mayGoOn ? next.get() : completedFuture(OUTDATED));
   }
 
   /**
@@ -156,7 +156,7 @@ final class EventSteps {
    */
   CompletionStage<InstanceInput> inspect(Effect.Inspect step) {
     // Listing all parked events is costly, so "listed" is empty in most inspections.
-    return queues.look().thenCompose(listed -> inspectStore(listed, step));
+    return queues.refresh().thenCompose(listed -> inspectStore(listed, step));
   }
 
   private CompletionStage<InstanceInput> inspectStore(
@@ -173,14 +173,14 @@ final class EventSteps {
                   ? afterErasures(
                       followErasures(step),
                       () -> session.recordParked(known).thenCompose(done -> replayDue(known, step)))
-                  : completedFuture(DISPLACED);
+                  : completedFuture(OUTDATED);
             });
   }
 
   private Optional<CompletionStage<Boolean>> followErasures(Effect.Inspect step) {
-    return step.orders().definition().paused()
+    return step.desired().definition().paused()
         ? Optional.empty()
-        : erasures.map(erasure -> erasure.follow(step.orders().generation(), step.offset()));
+        : erasures.map(erasure -> erasure.follow(step.desired().generation(), step.offset()));
   }
 
   private CompletionStage<InstanceInput> replayDue(List<ParkedEvent> listed, Effect.Inspect step) {
@@ -192,8 +192,8 @@ final class EventSteps {
         row -> standsStill || PassedOffsets.hasPassed(step.offset(), row);
     Predicate<ParkedEvent> isBackoffOver =
         row -> !ParkedRows.isRetried(row) || local.retries().isDue(row);
-    List<ParkedEvent> candidates = step.orders().definition().paused() ? List.of() : listed;
-    return WaitReason.dueQueues(candidates, local.build().keepsOrder(), step.orders().selection())
+    List<ParkedEvent> candidates = step.desired().definition().paused() ? List.of() : listed;
+    return WaitReason.dueQueues(candidates, local.build().keepsOrder(), step.desired().selection())
         .thenApply(
             due -> {
               List<ParkedEvent> events =
@@ -227,12 +227,12 @@ final class EventSteps {
     skipped = toSkip;
     List<Delivery> all = offer.events();
     if (erasures.isPresent() && erasures.get().hasOvertaken(all)) {
-      return completedFuture(DISPLACED); // An event was decrypted before its subject was erased.
+      return completedFuture(OUTDATED); // An event was decrypted before its subject was erased.
     }
     int unhindered = 0;
     while (unhindered < all.size()
         && all.get(unhindered) instanceof Delivery.Given // not deferred or unreadable
-        && !queues.concern(all.get(unhindered))) { // neither parked nor behind a parked event
+        && !queues.mayAffect(all.get(unhindered))) { // neither parked nor behind a parked event
       unhindered++;
     }
     if (unhindered > 0 && skipped.isEmpty()) {
@@ -274,7 +274,7 @@ final class EventSteps {
       List<Delivery> event, Effect.Offer offer, Optional<Receipt> receipt) {
     return queues
         .ahead(event.get(0)) // the parked event that it must wait behind, if any
-        .thenCompose(ahead -> withReason(ahead, offer.orders().selection()))
+        .thenCompose(ahead -> withReason(ahead, offer.desired().selection()))
         .thenApply(ahead -> rule(event).atArrival(event.get(0), ahead))
         .thenCompose(decision -> carryOut(decision, event, offer, receipt));
   }
@@ -335,7 +335,7 @@ final class EventSteps {
    * Parks an event at an operator's request, unless an abandoned transaction may still commit it. A replay would then apply it twice.
    */
   private InstanceInput skip(List<Delivery> event, InstanceInput.Refused failure, int attempts) {
-    if (local.progress().mayPassParkedLate() && !failure.isTheirFault()) {
+    if (local.progress().mayPassParkedLate() && !failure.isCausedByEvents()) {
       return refused(
           event,
           "its last transaction may still commit, so it can be skipped only after the handler has failed by itself. End the statement that hangs");
@@ -344,7 +344,7 @@ final class EventSteps {
   }
 
   private static InstanceInput refused(List<Delivery> events, String error) {
-    return new InstanceInput.Refused(events, /* isTheirFault= */ false, error);
+    return new InstanceInput.Refused(events, /* isCausedByEvents= */ false, error);
   }
 
   private InstanceInput mustPark(List<Delivery> event, WaitReason reason) {
@@ -358,7 +358,7 @@ final class EventSteps {
 
   private CompletionStage<InstanceInput> handle(
       List<Delivery> events, Effect.Offer offer, Optional<Receipt> receipt) {
-    Selection selection = offer.orders().selection();
+    Selection selection = offer.desired().selection();
     return readIfNeeded(events, offer)
         .handle(
             (parts, failure) ->
@@ -386,7 +386,7 @@ final class EventSteps {
   private CompletionStage<List<FeedEvent>> readIfNeeded(List<Delivery> events, Effect.Offer offer) {
     Delivery last = Backlog.last(events);
     Supplier<CompletionStage<List<FeedEvent>>> reread =
-        () -> offer.orders().selection().stored(last.streamId(), last.version(), last.offset());
+        () -> offer.desired().selection().stored(last.streamId(), last.version(), last.offset());
     if (last instanceof Delivery.Unreadable) {
       return reread.get();
     }
@@ -421,7 +421,7 @@ final class EventSteps {
     if (!(commit instanceof Commit.Refused refused)) {
       return commit instanceof Commit.Committed
           ? new InstanceInput.Passed(events, /* isParked= */ false)
-          : DISPLACED;
+          : OUTDATED;
     }
     if (!Backlog.isSingle(events)
         && refused.cause() instanceof HandlerException failure
@@ -438,8 +438,8 @@ final class EventSteps {
         return mustPark(events, park.reason());
       }
     }
-    boolean isTheirFault = refused.blame() != Blame.OUTAGE;
-    return new InstanceInput.Refused(events, isTheirFault, refused.error());
+    boolean isCausedByEvents = refused.blame() != Blame.OUTAGE;
+    return new InstanceInput.Refused(events, isCausedByEvents, refused.error());
   }
 
   /**
@@ -449,9 +449,9 @@ final class EventSteps {
     List<Delivery> event = step.parking().event();
     Optional<ParkedEvent> newRow = step.parking().row();
     return local
-        .confirm(step.orders().selection())
+        .confirm(step.desired().selection())
         .thenCompose(
-            isConfirmed -> isConfirmed ? storeAndPass(newRow, event) : completedFuture(DISPLACED))
+            isConfirmed -> isConfirmed ? storeAndPass(newRow, event) : completedFuture(OUTDATED))
         .exceptionally(
             failure -> {
               String reason = newRow.map(row -> row.error() + "; ").orElse("");
@@ -480,7 +480,7 @@ final class EventSteps {
               }
               return commit instanceof Commit.Committed
                   ? new InstanceInput.Passed(event, /* isParked= */ true)
-                  : DISPLACED;
+                  : OUTDATED;
             });
   }
 
@@ -492,6 +492,6 @@ final class EventSteps {
         .handle(List.of(), later)
         .thenApply(
             commit ->
-                commit instanceof Commit.Committed ? new InstanceInput.MovedOn(later) : DISPLACED);
+                commit instanceof Commit.Committed ? new InstanceInput.MovedOn(later) : OUTDATED);
   }
 }

@@ -85,7 +85,7 @@ final class HandledQuestions {
   /** The last event of which a part was parked. Other parts may follow. */
   private @Nullable Delivery lastParked;
 
-  /** Counts the calls of {@link #doubt}. A read's result is used only if none came meanwhile. */
+  /** Counts the calls of {@link #suspendAnswers}. A read's result is used only if none came meanwhile. */
   private int offsetLosses;
 
   private boolean knowsOffset;
@@ -109,7 +109,7 @@ final class HandledQuestions {
   }
 
   /** Events may have to be handled again, so nobody is told "handled" until {@link #begin}. */
-  void doubt() {
+  void suspendAnswers() {
     offsetLosses++;
     knowsOffset = false;
     passedVersions.clear();

@@ -37,7 +37,7 @@ sealed interface InstanceInput {
     /**
      * The stored progress or the deployed build has changed, or a subject was erased. Reopen the feed.
      */
-    DISPLACED,
+    OUTDATED,
     /**
      * The change of the number of instances waits for other instances.
      */
@@ -51,10 +51,10 @@ sealed interface InstanceInput {
   /**
    * The node has reread the subscription's stored definition.
    */
-  record Defined(Orders orders) implements InstanceInput {}
+  record Defined(DesiredState desired) implements InstanceInput {}
 
   /** The instance owns its row now, and has found the last report of earlier owners in it. */
-  record Taken(Orders orders, Optional<Progress> last) implements InstanceInput {}
+  record Taken(DesiredState desired, Optional<Progress> last) implements InstanceInput {}
 
   /** Describes, for the status, a failed event or erasure that is still retried, if any. */
   record Retrying(Optional<String> event) implements InstanceInput {}
@@ -86,14 +86,14 @@ sealed interface InstanceInput {
   /**
    * The backlog's first events have failed. This counts towards parking them only if they caused it.
    */
-  record Refused(List<Delivery> events, boolean isTheirFault, String error)
+  record Refused(List<Delivery> events, boolean isCausedByEvents, String error)
       implements InstanceInput {}
 
   /** The step has failed, and its outcome is unknown. */
   record Failed(String error) implements InstanceInput {}
 
   /** The feed has no event for the instance between two offsets. */
-  record NothingBetween(Orders orders, FeedOffset from, FeedOffset later)
+  record NothingBetween(DesiredState desired, FeedOffset from, FeedOffset later)
       implements InstanceInput {}
 
   record MovedOn(FeedOffset offset) implements InstanceInput {} // It has skipped such a gap.

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An instance has one step in flight at a time, so the handler is never called twice at once. An input only changes the state. Then, if no step is in flight, {@link Update#proceed} picks the next one. So a pause, a reset, a new deployment or a stop never interrupts a step. The steps come in this order:
  * <ol>
  * <li>{@code Take} the instance's row in Cassandra from its previous owner, and {@code Open} the stored offset.
- * <li>{@code Offer} events to the handler, or {@code Park} them, which stores them for a later replay. At each poll, {@code Inspect} the stored progress for outside changes. After an unknown outcome or a new {@link Orders}, such as a reset, {@code Open} again.
+ * <li>{@code Offer} events to the handler, or {@code Park} them, which stores them for a later replay. At each poll, {@code Inspect} the stored progress for outside changes. After an unknown outcome or a new {@link DesiredState}, such as a reset, {@code Open} again.
  * <li>Store a last <em>report</em>, which is a checkpoint with a status. If the number of instances changes, {@code HandOver} the offset to the new ones.
  * </ol>
  *
@@ -101,13 +101,13 @@ record InstanceMachine(
   Transition on(InstanceState state, InstanceInput input, Instant now) {
     return state.phase() instanceof Ended
         ? new Transition(state, List.of())
-        : new Turn(this, state, now).apply(input);
+        : new Update(this, state, now).apply(input);
   }
 
   /**
    * Processes one input, on a mutable copy of the {@link InstanceState}.
    */
-  private static final class Turn {
+  private static final class Update {
     private final InstanceMachine machine;
     private final SubscriptionSettings settings;
     private final Instant now;
@@ -116,15 +116,15 @@ record InstanceMachine(
     private Reading reading; // The state of the feed; Following means that it is open.
     private ReportSchedule reports;
     private InstanceProgress progress;
-    private @Nullable Orders latestOrders; // Null until the instance's row is taken.
-    private @Nullable Orders activeOrders; // Catches up between two steps.
+    private @Nullable DesiredState latestDesired; // Null until the instance's row is taken.
+    private @Nullable DesiredState activeDesired; // Catches up between two steps.
     private boolean isStopping;
     private boolean isInspectionDue;
     private int batchSize;
     private Instant movedAt; // When the offset last moved, or a later one was sought.
     private Optional<String> retryStatus; // Describes a failed event that is still retried.
 
-    Turn(InstanceMachine machine, InstanceState state, Instant now) {
+    Update(InstanceMachine machine, InstanceState state, Instant now) {
       this.machine = machine;
       this.settings = machine.settings;
       this.now = now;
@@ -132,8 +132,8 @@ record InstanceMachine(
       this.reading = state.reading();
       this.reports = state.checkpoint();
       this.progress = state.progress();
-      this.latestOrders = state.wanted();
-      this.activeOrders = state.followed();
+      this.latestDesired = state.wanted();
+      this.activeDesired = state.followed();
       this.isStopping = state.isStopping();
       this.isInspectionDue = state.isInspectionDue();
       this.batchSize = state.maxEvents();
@@ -147,8 +147,8 @@ record InstanceMachine(
           reading,
           reports,
           progress,
-          latestOrders,
-          activeOrders,
+          latestDesired,
+          activeDesired,
           isStopping,
           isInspectionDue,
           batchSize,
@@ -160,7 +160,7 @@ record InstanceMachine(
       if (input instanceof Signal signal) {
         signalled(signal);
       } else if (input instanceof InstanceInput.Defined defined) {
-        ordersRead(defined.orders());
+        desiredRead(defined.desired());
       } else if (input instanceof InstanceInput.Retrying retrying) {
         recordRetried(retrying.event());
       } else if (input instanceof InstanceInput.Delivered delivered) {
@@ -207,7 +207,7 @@ record InstanceMachine(
             reports = reports.mode() == ReportSchedule.Mode.PULSE ? ReportSchedule.FIRST : reports;
         case SUPERSEDED -> end(/* isReplaced= */ false); // Another owner has taken the row.
         case INSPECTED -> inspected();
-        case DISPLACED -> reopen(); // Stored progress, the build or a key has changed.
+        case OUTDATED -> reopen(); // Stored progress, the build or a key has changed.
         case STILL_HANDING_OVER -> {
           phase = new HandingOver();
           effects.add(new Effect.Wake(Signal.RESTED, settings.pollInterval()));
@@ -277,12 +277,12 @@ record InstanceMachine(
           : reached.in(healthyState());
     }
 
-    private void ordersRead(Orders orders) {
-      if (latestOrders != null) { // The first one comes with the result of Take.
-        if (!orders.generation().equals(latestOrders.generation())) {
-          effects.add(new Effect.Doubt());
+    private void desiredRead(DesiredState desired) {
+      if (latestDesired != null) { // The first one comes with the result of Take.
+        if (!desired.generation().equals(latestDesired.generation())) {
+          effects.add(new Effect.SuspendAnswers());
         }
-        latestOrders = orders;
+        latestDesired = desired;
       }
     }
 
@@ -291,9 +291,9 @@ record InstanceMachine(
       showOverdueStep();
       // An idle instance must still advance its offset, or retention could delete no logs.
       boolean isLongIdle = awaitsEvents() && !now.isBefore(movedAt.plus(settings.idleTime()));
-      if (activeOrders != null && isLongIdle) {
+      if (activeDesired != null && isLongIdle) {
         movedAt = now;
-        effects.add(new Effect.Seek(activeOrders, progress.offset())); // May yield NothingBetween.
+        effects.add(new Effect.Seek(activeDesired, progress.offset())); // May yield NothingBetween.
       }
     }
 
@@ -315,8 +315,8 @@ record InstanceMachine(
     }
 
     private void skipIfStillIdle(InstanceInput.NothingBetween gap) {
-      if (activeOrders != null
-          && activeOrders.areLike(gap.orders())
+      if (activeDesired != null
+          && activeDesired.isEquivalent(gap.desired())
           && awaitsEvents()
           && gap.from().equals(progress.offset())) {
         closeFeed();
@@ -356,9 +356,9 @@ record InstanceMachine(
     }
 
     private void taken(InstanceInput.Taken taken) {
-      Subscription definition = taken.orders().definition();
-      latestOrders = taken.orders();
-      activeOrders = taken.orders();
+      Subscription definition = taken.desired().definition();
+      latestDesired = taken.desired();
+      activeDesired = taken.desired();
       if (definition.instances() == machine.instances) { // Otherwise proceed() leaves.
         FeedOffset offset = definition.offsetOf(machine.number, taken.last());
         progress = InstanceProgress.startingAt(definition.generation(), offset).in(healthyState());
@@ -368,17 +368,17 @@ record InstanceMachine(
     }
 
     private void opened(FeedOffset offset) {
-      Orders orders = requireNonNull(activeOrders);
+      DesiredState desired = requireNonNull(activeDesired);
       progress = progress.at(progress.generation(), offset);
       isInspectionDue = false;
-      if (orders.generation().equals(requireNonNull(latestOrders).generation())) {
-        effects.add(new Effect.Begin());
+      if (desired.generation().equals(requireNonNull(latestDesired).generation())) {
+        effects.add(new Effect.ResumeAnswers());
       }
-      if (orders.definition().paused()) {
+      if (desired.definition().paused()) {
         reading = new Placed(); // The offset is known, but the feed stays closed.
       } else {
         reading = new Following(Backlog.EMPTY, newSteadyAt(), Optional.empty());
-        effects.add(new Effect.Follow(orders, offset));
+        effects.add(new Effect.Follow(desired, offset));
       }
     }
 
@@ -396,13 +396,13 @@ record InstanceMachine(
 
     private void refused(InstanceInput.Refused refused) {
       List<Delivery> events = refused.events();
-      if (refused.isTheirFault()) {
+      if (refused.isCausedByEvents()) {
         changeBacklog(backlog -> backlog.blaming(events));
       } else {
         shrink(events);
       }
       // A batch with a bad event is retried at once, one event at a time.
-      if (!refused.isTheirFault() || Backlog.isSingle(events)) {
+      if (!refused.isCausedByEvents() || Backlog.isSingle(events)) {
         fail("go on", Backlog.describe(events) + ": " + refused.error());
       }
     }
@@ -434,7 +434,7 @@ record InstanceMachine(
 
     private void reopen() {
       closeFeed();
-      effects.add(new Effect.Doubt());
+      effects.add(new Effect.SuspendAnswers());
       rest(settings.minBackoff());
     }
 
@@ -469,7 +469,7 @@ record InstanceMachine(
     }
 
     private State healthyState() {
-      boolean isPaused = activeOrders != null && activeOrders.definition().paused();
+      boolean isPaused = activeDesired != null && activeDesired.definition().paused();
       return isPaused ? State.PAUSED : State.RUNNING;
     }
 
@@ -480,16 +480,16 @@ record InstanceMachine(
       if (phase instanceof Busy || phase instanceof Ended) {
         return;
       }
-      Orders orders = latestOrders;
-      if (isStopping || isLeaving() || (orders != null && changesInstances(orders))) {
+      DesiredState desired = latestDesired;
+      if (isStopping || isLeaving() || (desired != null && changesInstances(desired))) {
         leave();
-      } else if (orders != null && !orders.areLike(requireNonNull(activeOrders))) {
-        adoptOrders(orders);
-        work(orders);
-      } else if (phase instanceof Idle && orders == null) {
+      } else if (desired != null && !desired.isEquivalent(requireNonNull(activeDesired))) {
+        adopt(desired);
+        work(desired);
+      } else if (phase instanceof Idle && desired == null) {
         begin(new Effect.Take());
-      } else if (phase instanceof Idle && orders != null) {
-        work(orders);
+      } else if (phase instanceof Idle && desired != null) {
+        work(desired);
       }
     }
 
@@ -500,9 +500,9 @@ record InstanceMachine(
       return progress.state() == State.STOPPED;
     }
 
-    private boolean changesInstances(Orders orders) {
-      return orders.definition().isRescaling()
-          || orders.definition().instances() != machine.instances;
+    private boolean changesInstances(DesiredState desired) {
+      return desired.definition().isRescaling()
+          || desired.definition().instances() != machine.instances;
     }
 
     /**
@@ -525,7 +525,7 @@ record InstanceMachine(
      * Hands the offset over if the number of instances is being changed; otherwise just ends.
      */
     private void endOrHandOver() {
-      Subscription old = latestOrders == null ? null : latestOrders.definition();
+      Subscription old = latestDesired == null ? null : latestDesired.definition();
       if (isStopping || old == null || !old.isRescaling() || old.instances() != machine.instances) {
         end(/* isReplaced= */ !isStopping);
       } else if (phase instanceof Leaving || phase instanceof Idle) {
@@ -535,21 +535,21 @@ record InstanceMachine(
       }
     }
 
-    private void adoptOrders(Orders orders) {
+    private void adopt(DesiredState desired) {
       closeFeed();
-      activeOrders = orders;
+      activeDesired = desired;
       phase = new Idle();
       progress = progress.in(healthyState());
-      if (!orders.generation().equals(progress.generation())) {
+      if (!desired.generation().equals(progress.generation())) {
         progress =
-            progress.at(orders.generation(), orders.definition().beginningOf(machine.number));
+            progress.at(desired.generation(), desired.definition().beginningOf(machine.number));
       }
     }
 
-    private void work(Orders orders) {
-      assert progress.generation().equals(orders.generation())
+    private void work(DesiredState desired) {
+      assert progress.generation().equals(desired.generation())
           : WHOLE_FEED.violated("no offset outlasts a reset", progress.offset());
-      if (!orders.isOurs()) {
+      if (!desired.isOurs()) {
         return; // Another build now runs the subscription. The node will stop this instance.
       }
       if (reading instanceof Broken broken) {
@@ -559,25 +559,25 @@ record InstanceMachine(
         closeFeed();
         begin(new Effect.MoveOn(skipping.later()));
       } else if (reading instanceof Closed) {
-        effects.add(new Effect.Doubt());
+        effects.add(new Effect.SuspendAnswers());
         begin(new Effect.Open(progress.offset()));
       } else if (isInspectionDue) {
         isInspectionDue = false;
-        begin(new Effect.Inspect(orders, progress.offset()));
+        begin(new Effect.Inspect(desired, progress.offset()));
       } else if (reading instanceof Following following
           && !following.backlog().isEmpty()
           && !reports.isFull(progress, settings)) { // A checkpoint must be stored first.
-        begin(parkOrOffer(following.backlog(), orders));
+        begin(parkOrOffer(following.backlog(), desired));
       }
     }
 
-    private Effect.Step parkOrOffer(Backlog backlog, Orders orders) {
+    private Effect.Step parkOrOffer(Backlog backlog, DesiredState desired) {
       if (backlog.parking().isPresent()) {
-        return new Effect.Park(orders, backlog.parking().get());
+        return new Effect.Park(desired, backlog.parking().get());
       }
       List<Delivery> next = backlog.next(batchSize);
       int allFailures = progress.attempts();
-      return new Effect.Offer(orders, progress.offset(), next, backlog.attempts(), allFailures);
+      return new Effect.Offer(desired, progress.offset(), next, backlog.attempts(), allFailures);
     }
   }
 }

@@ -177,8 +177,8 @@ public final class InstanceRunner implements InstanceControl {
 
   @Override
   public boolean isUpToDate() {
-    Orders followed = state.followed();
-    return followed != null && followed.areLike(Orders.of(local));
+    DesiredState followed = state.followed();
+    return followed != null && followed.isEquivalent(DesiredState.of(local));
   }
 
   /** Stops when the step in flight has completed and the offset is stored. */
@@ -195,7 +195,7 @@ public final class InstanceRunner implements InstanceControl {
       closed.complete(null);
       unfollow();
       timers.values().forEach(EventLoop.Timer::cancel);
-      questions.doubt(); // Callers of awaitHandled get no more answers.
+      questions.suspendAnswers(); // Callers of awaitHandled get no more answers.
       watch.close();
       endPulse();
     }
@@ -218,7 +218,7 @@ public final class InstanceRunner implements InstanceControl {
     if (InstanceSlices.instanceOf(events.streamId(), machine.instances()) != number) {
       return; // The caller and this instance disagree about the number of instances.
     }
-    Orders known = state.wanted(); // null until the instance's row is taken
+    DesiredState known = state.wanted(); // null until the instance's row is taken
     if (known == null || events.mayBeIn(known.generation())) {
       questions.ask(events, waitTime, reply);
       return;
@@ -227,7 +227,7 @@ public final class InstanceRunner implements InstanceControl {
         local.read(), // Refreshes the cached definition.
         (read, failure) -> {
           if (failure == null) {
-            accept(new InstanceInput.Defined(orders()));
+            accept(new InstanceInput.Defined(desired()));
             questions.ask(events, waitTime, reply);
           }
         });
@@ -236,9 +236,9 @@ public final class InstanceRunner implements InstanceControl {
   /**
    * The latest desired state. A pause is delayed while a retry is in flight, because a paused instance must not be handling an event.
    */
-  private Orders orders() {
-    Orders latest = Orders.of(local);
-    Orders known = state.wanted();
+  private DesiredState desired() {
+    DesiredState latest = DesiredState.of(local);
+    DesiredState known = state.wanted();
     return known != null && latest.definition().paused() && local.retries().isInFlight(number)
         ? latest.pausedAs(known)
         : latest;
@@ -247,7 +247,7 @@ public final class InstanceRunner implements InstanceControl {
   private void pollUntilClosed() {
     if (!isClosed) {
       watch.look(state, steps.parkedCount(), steps.failedRetries(), loop.now());
-      accept(new InstanceInput.Defined(orders()));
+      accept(new InstanceInput.Defined(desired()));
       accept(new InstanceInput.Retrying(steps.retrying()));
       accept(Signal.POLLED);
       positions.ifPresent(PositionSteps::poll);
@@ -307,9 +307,9 @@ public final class InstanceRunner implements InstanceControl {
       beat(beat);
     } else if (effect instanceof Effect.Seek seek) {
       seek(seek);
-    } else if (effect instanceof Effect.Doubt) {
-      questions.doubt(); // A reset or restore may have undone events.
-    } else if (effect instanceof Effect.Begin) {
+    } else if (effect instanceof Effect.SuspendAnswers) {
+      questions.suspendAnswers(); // A reset or restore may have undone events.
+    } else if (effect instanceof Effect.ResumeAnswers) {
       questions.begin(); // The instance knows its offset again.
     } else if (effect instanceof Effect.Warn warning) {
       watch.warnOfRetry(warning.operation(), warning.error(), loop.now());
@@ -341,14 +341,14 @@ public final class InstanceRunner implements InstanceControl {
     // Only Take is left. It locks previous owners out of the row, and returns their last report.
     var lastReport = local.store().take(local.name(), number, owner);
     return lastReport.thenCompose(
-        last -> local.read().thenApply(read -> new InstanceInput.Taken(Orders.of(local), last)));
+        last -> local.read().thenApply(read -> new InstanceInput.Taken(DesiredState.of(local), last)));
   }
 
   private void follow(Effect.Follow order) {
     FeedRun run = new FeedRun();
     feed = run;
     try {
-      run.cancel = local.reads(order.orders().definition(), number).follow(order.from(), run);
+      run.cancel = local.reads(order.desired().definition(), number).follow(order.from(), run);
     } catch (RuntimeException e) {
       run.ended(Optional.of(e));
     }
@@ -421,7 +421,7 @@ public final class InstanceRunner implements InstanceControl {
         feedEnd.thenCompose(end -> endIfNoneAhead(seek.from(), end)),
         (later, failure) -> {
           if (later != null && later.isPresent()) {
-            accept(new InstanceInput.NothingBetween(seek.orders(), seek.from(), later.get()));
+            accept(new InstanceInput.NothingBetween(seek.desired(), seek.from(), later.get()));
           }
         });
   }

@@ -38,10 +38,10 @@ final class ParkedQueues {
   /**
    * Further refreshes to skip without {@link #keepsOrder}, when no event waits behind a parked one.
    */
-  private static final int UNORDERED_LOOKS = 10;
+  private static final int UNORDERED_SKIPS = 10;
 
   /** A listing that fails on tombstones keeps failing until Cassandra has compacted them. */
-  private static final int LOOKS_AFTER_TOMBSTONES = 600;
+  private static final int SKIPS_AFTER_TOMBSTONES = 600;
 
   private final ParkedRows rows;
   private final int instance;
@@ -59,7 +59,7 @@ final class ParkedQueues {
 
   private volatile List<ParkedEvent> retriedRows = List.of();
   private volatile int parkedCount;
-  private int looksUntilListing;
+  private int skipsUntilListing;
 
   ParkedQueues(ParkedRows rows, int instance, boolean keepsOrder) {
     this.rows = rows;
@@ -101,7 +101,7 @@ final class ParkedQueues {
     return list()
         .thenApply(
             listing -> {
-              looksUntilListing = 0;
+              skipsUntilListing = 0;
               return listing.orElse(List.of());
             });
   }
@@ -111,11 +111,11 @@ final class ParkedQueues {
    *
    * @return all rows; empty if they were not read this time
    */
-  CompletionStage<Optional<List<ParkedEvent>>> look() {
+  CompletionStage<Optional<List<ParkedEvent>>> refresh() {
     if (rowCount.equals(OptionalInt.of(0))) {
       return completedFuture(Optional.of(List.of()));
     }
-    return looksUntilListing-- > 0 ? completedFuture(Optional.empty()) : list();
+    return skipsUntilListing-- > 0 ? completedFuture(Optional.empty()) : list();
   }
 
   private CompletionStage<Optional<List<ParkedEvent>>> list() {
@@ -130,8 +130,8 @@ final class ParkedQueues {
     all.forEach(this::remember);
     addedIds.retainAll(all.stream().map(ParkedEvent::generation).collect(Collectors.toSet()));
     rowCount = hasFailed ? OptionalInt.empty() : OptionalInt.of(all.size());
-    int usualLooks = all.size() / EVENTS_PER_SKIP + (keepsOrder ? 0 : UNORDERED_LOOKS);
-    looksUntilListing = hasFailed ? LOOKS_AFTER_TOMBSTONES : usualLooks;
+    int usualSkips = all.size() / EVENTS_PER_SKIP + (keepsOrder ? 0 : UNORDERED_SKIPS);
+    skipsUntilListing = hasFailed ? SKIPS_AFTER_TOMBSTONES : usualSkips;
     updateStatusFields();
     return listing;
   }
@@ -163,7 +163,7 @@ final class ParkedQueues {
   }
 
   /** Whether the event may be parked itself, or may have to wait behind another one. */
-  boolean concern(Delivery event) {
+  boolean mayAffect(Delivery event) {
     boolean mayFollowParked = queueOf(event.streamId()).floor(event.version()) != null;
     return mayBeParked(event) || (keepsOrder && mayFollowParked);
   }
@@ -188,7 +188,7 @@ final class ParkedQueues {
 
   /** The first parked event of the stream, if the event must wait behind it. */
   CompletionStage<Optional<ParkedEvent>> ahead(Delivery event) {
-    if (!keepsOrder || !concern(event)) {
+    if (!keepsOrder || !mayAffect(event)) {
       return completedFuture(Optional.empty());
     }
     String stream = event.streamId();

@@ -18,8 +18,8 @@ public interface FeedReader {
   /**
    * Chooses the events to deliver. An empty result ends the reading, as after a new deployment.
    */
-  interface Sieve {
-    CompletionStage<Optional<List<List<Delivery>>>> sift(List<List<Delivery>> events);
+  interface EventSelector {
+    CompletionStage<Optional<List<List<Delivery>>>> select(List<List<Delivery>> events);
   }
 
   /**
@@ -43,7 +43,7 @@ public interface FeedReader {
    * @return stops reading; can be repeated
    */
   Runnable follow(
-      FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower);
+      FeedFilter filter, FeedOffset from, int maxEvents, EventSelector selector, Follower follower);
 
   /** Reads the events after an offset that are stored now, until {@code reader} returns false. */
   CompletionStage<Void> scan(

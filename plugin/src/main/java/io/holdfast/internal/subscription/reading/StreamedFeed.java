@@ -35,7 +35,7 @@ import scala.util.Try;
  * <ol>
  * <li>Read the events. One that cannot be deserialized is delivered as unreadable, and reading continues after it.
  * <li>Join the parts of each event that an upcaster has split. From here on, an event is a {@code List<Delivery>}.
- * <li>Group the events that are available, and let the {@link Sieve} choose those that this version of the application handles.
+ * <li>Group the events that are available, and let the {@link EventSelector} choose those that this version of the application handles.
  * <li>For a handler of batches, collect more events while it is busy.
  * <li>Deliver them to the {@link Follower}, which is the subscription's instance, once it has finished the previous ones.
  * </ol>
@@ -58,13 +58,13 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
 
   @Override
   public Runnable follow(
-      FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower) {
+      FeedFilter filter, FeedOffset from, int maxEvents, EventSelector selector, Follower follower) {
     Attributes waits = Attributes.none().and(follower); // The feed tells it why it waits.
     Source<List<Delivery>, NotUsed> all =
         events(offset -> store.subscribeAll(filter, offset).addAttributes(waits), from);
-    Source<List<List<Delivery>>, NotUsed> sifted = siftedInGroups(all, sieve);
+    Source<List<List<Delivery>>, NotUsed> selected = selectedInGroups(all, selector);
     var killSwitch =
-        (maxEvents == EventHandling.ONE_BY_ONE ? sifted : inBatches(sifted, maxEvents))
+        (maxEvents == EventHandling.ONE_BY_ONE ? selected : inBatches(selected, maxEvents))
             .map(events -> events.stream().<Delivery>mapMulti(List::forEach).toList())
             .mapAsync(1, deliveries -> follower.deliver(deliveries).thenApply(done -> true))
             .viaMat(KillSwitches.single(), Keep.right())
@@ -76,8 +76,8 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   /**
    * Selects in groups: per event, the selector's read and message would cost more than many handlers.
    */
-  private Source<List<List<Delivery>>, NotUsed> siftedInGroups(
-      Source<List<Delivery>, NotUsed> events, Sieve sieve) {
+  private Source<List<List<Delivery>>, NotUsed> selectedInGroups(
+      Source<List<Delivery>, NotUsed> events, EventSelector selector) {
     var bursts =
         new Bursts<List<Delivery>>(
             MAX_GROUP_BYTES,
@@ -86,7 +86,7 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
     return failingAfterElements(
         events
             .via(bursts)
-            .mapAsync(1, sieve::sift)
+            .mapAsync(1, selector::select)
             .takeWhile(Optional::isPresent) // The selector may end the reading.
             .map(Optional::orElseThrow)
             .filterNot(List::isEmpty));

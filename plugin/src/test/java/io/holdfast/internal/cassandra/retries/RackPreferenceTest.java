@@ -22,16 +22,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The real {@link Attempts} on a virtual clock. {@code ThreeReplicasTest} has real racks. */
-class RackPreferenceTest implements Attempts.Driver {
+/** The real {@link RequestRetries} on a virtual clock. {@code ThreeReplicasTest} has real racks. */
+class RackPreferenceTest implements RequestRetries.Driver {
   private static final SimpleStatement WRITE = SimpleStatement.newInstance("INSERT");
-  private static final Node LOCAL = AttemptsWorld.NODES.get(2);
+  private static final Node LOCAL = RequestRetriesWorld.NODES.get(2);
   private static final int REMOTE_MILLIS = 2;
   private static final int FROZEN = Integer.MAX_VALUE;
 
   private final Map<Long, CompletableFuture<Void>> moments = new HashMap<>();
   private final List<CompletableFuture<?>> results = new ArrayList<>();
-  private Attempts attempts = preferring(LOCAL.getRack());
+  private RequestRetries attempts = preferring(LOCAL.getRack());
   private long nowMillis;
   private int localMillis = 1;
   private boolean localFails;
@@ -69,7 +69,7 @@ class RackPreferenceTest implements Attempts.Driver {
   @Test
   void aBurstToAFrozenLocalNodeLeavesRoomForItsHedges() {
     localMillis = FROZEN;
-    int burst = AttemptsWorld.DEFAULTS.maxConcurrentRequests();
+    int burst = RequestRetriesWorld.DEFAULTS.maxConcurrentRequests();
     for (int i = 0; i < burst; i++) {
       send(RetryRule.REPEATABLE);
     }
@@ -110,11 +110,11 @@ class RackPreferenceTest implements Attempts.Driver {
     assertAllAnsweredAfterOneHedge();
   }
 
-  private Attempts preferring(String rack) {
+  private RequestRetries preferring(String rack) {
     Clocks clocks =
         new Clocks(
             InstantSource.system(), () -> nowMillis * 1_000_000, time -> after(time.toMillis()));
-    return new Attempts(this, AttemptsWorld.DEFAULTS, Optional.of(rack), clocks, () -> {});
+    return new RequestRetries(this, RequestRetriesWorld.DEFAULTS, Optional.of(rack), clocks, () -> {});
   }
 
   /** Sends one request per millisecond. */
@@ -132,7 +132,7 @@ class RackPreferenceTest implements Attempts.Driver {
   }
 
   private void assertAllAnsweredAfterOneHedge() {
-    pass(AttemptsWorld.DEFAULTS.hedgeDelay().orElseThrow().toMillis() + REMOTE_MILLIS);
+    pass(RequestRetriesWorld.DEFAULTS.hedgeDelay().orElseThrow().toMillis() + REMOTE_MILLIS);
     assertThat(results).allMatch(result -> result.isDone() && !result.isCompletedExceptionally());
   }
 
@@ -158,12 +158,12 @@ class RackPreferenceTest implements Attempts.Driver {
     return (isLocal ? localFails : othersFail)
         ? CompletableFuture.failedFuture(new ClosedConnectionException("closed"))
         : after(isLocal ? localMillis : REMOTE_MILLIS)
-            .thenApply(due -> AttemptsWorld.answerOf(isLocal ? LOCAL : AttemptsWorld.NODES.get(0)));
+            .thenApply(due -> RequestRetriesWorld.answerOf(isLocal ? LOCAL : RequestRetriesWorld.NODES.get(0)));
   }
 
   @Override
   public List<Node> plan(Statement<?> statement) {
-    return AttemptsWorld.NODES;
+    return RequestRetriesWorld.NODES;
   }
 
   @Override

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.retries;
 
-import static io.holdfast.internal.cassandra.retries.AttemptsWorld.NODES;
+import static io.holdfast.internal.cassandra.retries.RequestRetriesWorld.NODES;
 import static java.util.Objects.requireNonNullElseGet;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,17 +20,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** The real {@link Attempts} on a virtual clock, with one request every 10 ms. */
-class UnresponsiveNodesTest implements Attempts.Driver {
+/** The real {@link RequestRetries} on a virtual clock, with one request every 10 ms. */
+class UnresponsiveNodesTest implements RequestRetries.Driver {
   private static final SimpleStatement WRITE = SimpleStatement.newInstance("INSERT");
   private static final Node FIRST = NODES.get(0);
 
   private final Map<Long, CompletableFuture<Void>> moments = new HashMap<>();
   private long nowMillis;
-  private final Attempts attempts =
-      new Attempts(
+  private final RequestRetries attempts =
+      new RequestRetries(
           this,
-          AttemptsWorld.DEFAULTS,
+          RequestRetriesWorld.DEFAULTS,
           Optional.empty(),
           new Clocks(
               InstantSource.system(), () -> nowMillis * 1_000_000, time -> after(time.toMillis())),
@@ -86,7 +86,7 @@ class UnresponsiveNodesTest implements Attempts.Driver {
     sentToFirst += !isProbe && node.equals(FIRST) ? 1 : 0;
     return isFirstFrozen && node.equals(FIRST)
         ? new CompletableFuture<>()
-        : after(isProbe ? 1 : writeMillis).thenApply(due -> AttemptsWorld.answerOf(node));
+        : after(isProbe ? 1 : writeMillis).thenApply(due -> RequestRetriesWorld.answerOf(node));
   }
 
   @Override

@@ -238,7 +238,7 @@ final class ModelLog {
     return new FeedReader() {
       @Override
       public Runnable follow(
-          FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower) {
+          FeedFilter filter, FeedOffset from, int maxEvents, EventSelector sieve, Follower follower) {
         Reading reading =
             new Reading(
                 machine,
@@ -277,7 +277,7 @@ final class ModelLog {
     private final World.Machine machine;
     private final BiFunction<Integer, Integer, List<List<Delivery>>> read;
     private final int maxEvents;
-    private final FeedReader.Sieve sieve;
+    private final FeedReader.EventSelector sieve;
     private final FeedReader.Follower follower;
     private int next;
     private boolean isClosed;
@@ -286,7 +286,7 @@ final class ModelLog {
         World.Machine machine,
         BiFunction<Integer, Integer, List<List<Delivery>>> read,
         int maxEvents,
-        FeedReader.Sieve sieve,
+        FeedReader.EventSelector sieve,
         FeedReader.Follower follower) {
       this.machine = machine;
       this.read = read;
@@ -316,7 +316,7 @@ final class ModelLog {
                 return read.apply(first, next);
               })
           .thenCompose(
-              found -> found.isEmpty() ? completedFuture(Optional.of(found)) : sieve.sift(found))
+              found -> found.isEmpty() ? completedFuture(Optional.of(found)) : sieve.select(found))
           .thenCompose(
               sifted ->
                   sifted.isEmpty()

@@ -166,7 +166,7 @@ public final class MemoryFeed implements FeedReader {
 
   @Override
   public Runnable follow(
-      FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower) {
+      FeedFilter filter, FeedOffset from, int maxEvents, EventSelector sieve, Follower follower) {
     if (reading != null) {
       throw new AssertionError("the feed is open already");
     }

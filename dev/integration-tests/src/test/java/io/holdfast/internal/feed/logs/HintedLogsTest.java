@@ -92,7 +92,7 @@ class HintedLogsTest {
       CompletionStage<List<LogRow>> read = logs.read(writer, next, false);
       await().until(() -> gate.heldAnswers() > 0);
       get(storage.insertLogRow(writer, row(next)));
-      logs.hinted(writer, next + 1);
+      logs.notified(writer, next + 1);
       gate.releaseAnswers();
       assertThat(get(read)).isEmpty();
       await().until(() -> logs.latest(writer, next).filter(rows -> rows.size() == 1).isPresent());
@@ -122,7 +122,7 @@ class HintedLogsTest {
 
       Queue<CqlGate.Request> requests = new ConcurrentLinkedQueue<>();
       gate.watch(requests::add);
-      logs.hinted(writer, 4);
+      logs.notified(writer, 4);
       get(logs.readWriters());
       assertThat(requests).noneMatch(request -> request.cql().contains(".commit_log WHERE"));
     }
@@ -148,11 +148,11 @@ class HintedLogsTest {
       RegisteredWriter silent = writers.get(2);
       get(logs.read(hinting.id(), 1, false));
       get(logs.read(silent.id(), 1, false));
-      await().until(() -> !logs.mayGrowWithoutHint(hinting));
-      assertThat(logs.mayGrowWithoutHint(silent)).isTrue();
+      await().until(() -> !logs.mayGrowUnannounced(hinting));
+      assertThat(logs.mayGrowUnannounced(silent)).isTrue();
       RegisteredWriter dead =
           new RegisteredWriter(2, silent.id(), Instant.EPOCH, OptionalLong.empty());
-      assertThat(logs.mayGrowWithoutHint(dead)).isFalse();
+      assertThat(logs.mayGrowUnannounced(dead)).isFalse();
     }
   }
 }

@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Entries never expire, because a delayed write may arrive at any time. Memory is bounded in two other ways. At half of the capacity, terms are ended in the background ({@link #streamToResolve}). At full capacity, writes that could need a new entry get a {@link #refusal}.
  */
-public final class Doubts {
+public final class UnresolvedTerms {
   /**
    * The limit per stream. Each attempt lists them all, and a message's size is limited.
    */
   private static final int MAX_TERMS = 100;
 
   /** The terms of one stream. Compared by identity: each unanswered attempt makes a new object. */
-  static final class Doubt {
-    private final Unanswered attempts;
+  static final class StreamTerms {
+    private final UnansweredAttempts attempts;
 
-    private Doubt(Unanswered attempts) {
+    private StreamTerms(UnansweredAttempts attempts) {
       this.attempts = attempts;
     }
 
@@ -41,7 +41,7 @@ public final class Doubts {
     }
   }
 
-  private final Map<String, Doubt> byStream = new ConcurrentHashMap<>();
+  private final Map<String, StreamTerms> byStream = new ConcurrentHashMap<>();
   private final int maxStreams;
 
   /**
@@ -50,24 +50,24 @@ public final class Doubts {
   @GuardedBy("this")
   private Iterator<String> turns = Collections.emptyIterator();
 
-  public Doubts(int maxStreams) {
+  public UnresolvedTerms(int maxStreams) {
     this.maxStreams = maxStreams;
   }
 
-  @Nullable Doubt of(String streamId) {
+  @Nullable StreamTerms of(String streamId) {
     return byStream.get(streamId);
   }
 
   void add(String streamId, Ticket ticket) {
     byStream.compute(
         streamId,
-        (id, known) -> new Doubt((known == null ? Unanswered.NONE : known.attempts).with(ticket)));
+        (id, known) -> new StreamTerms((known == null ? UnansweredAttempts.NONE : known.attempts).with(ticket)));
   }
 
   /**
    * Removes terms that have ended. If another attempt has timed out meanwhile, all are kept.
    */
-  void ended(String streamId, Doubt named) {
+  void ended(String streamId, StreamTerms named) {
     byStream.remove(streamId, named);
   }
 
@@ -90,7 +90,7 @@ public final class Doubts {
   /**
    * A stream whose terms should be ended now, to free capacity for writes to this one.
    */
-  public Optional<String> surplus(String streamId) {
+  public Optional<String> streamToResolve(String streamId) {
     if (isAtTermLimit(streamId)) {
       return Optional.of(streamId);
     }
@@ -98,7 +98,7 @@ public final class Doubts {
   }
 
   private boolean isAtTermLimit(String streamId) {
-    Doubt known = byStream.get(streamId);
+    StreamTerms known = byStream.get(streamId);
     return known != null && known.terms().size() >= MAX_TERMS;
   }
 

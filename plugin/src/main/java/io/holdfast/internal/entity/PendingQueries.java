@@ -17,31 +17,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queries that wait in a stream's actor, up to a limit. Another node may have taken the stream over, so the actor cannot answer a linearizable query from memory alone. The query waits here until a journal request that began after its arrival has succeeded. Not thread-safe.
  */
-final class PendingQuestions {
+final class PendingQueries {
   /** A query or a read of events. Its {@code answer} replies, given the stream's state. */
-  record Question(
+  record Query(
       ReadConsistency consistency,
       ActorRef<? super StreamReply.ToAny> replyTo,
       Consumer<StreamReply.Info> answer,
       Previews.@Nullable Receiver preview) {
 
-    Question(
+    Query(
         ReadConsistency consistency,
         ActorRef<? super StreamReply.ToAny> replyTo,
         Consumer<StreamReply.Info> answer) {
       this(consistency, replyTo, answer, /* preview= */ null);
     }
 
-    static Question of(StreamCommand.GetInfo ask) {
-      return new Question(ask.consistency(), ask.replyTo(), ask.replyTo()::tell);
+    static Query of(StreamCommand.GetInfo ask) {
+      return new Query(ask.consistency(), ask.replyTo(), ask.replyTo()::tell);
     }
 
-    static Question of(SizedQuery query, Supplier<SizeBound> sizes) {
+    static Query of(SizedQuery query, Supplier<SizeBound> sizes) {
       StreamCommand.GetInfo ask = query.command();
       ActorRef<Object> caller = ask.replyTo().unsafeUpcast();
       Previews.Receiver preview =
           query.previewTo() == null ? null : new Previews.Receiver(query.previewTo());
-      return new Question(
+      return new Query(
           ask.consistency(),
           ask.replyTo(),
           info ->
@@ -50,57 +50,57 @@ final class PendingQuestions {
           preview);
     }
 
-    static Question of(StreamCommand.GetVersion ask) {
-      return new Question(
+    static Query of(StreamCommand.GetVersion ask) {
+      return new Query(
           ask.consistency(),
           ask.replyTo(),
           info -> ask.replyTo().tell(new StreamReply.Version(info.version())));
     }
 
-    static Question of(StreamCommand.Exists ask) {
-      return new Question(
+    static Query of(StreamCommand.Exists ask) {
+      return new Query(
           ask.consistency(),
           ask.replyTo(),
           info -> ask.replyTo().tell(new StreamReply.Existence(info.exists())));
     }
 
-    static Question of(
+    static Query of(
         StreamCommand.Read read, BiConsumer<StreamReply.Info, StreamCommand.Read> answer) {
-      return new Question(read.consistency(), read.replyTo(), info -> answer.accept(info, read));
+      return new Query(read.consistency(), read.replyTo(), info -> answer.accept(info, read));
     }
   }
 
-  private final List<Question> questions = new ArrayList<>();
+  private final List<Query> queries = new ArrayList<>();
   private final int max;
   private final String configSection;
 
   /** The number of queries that the request in flight answers. They arrived before it began. */
   private int asked;
 
-  PendingQuestions(int max, String configSection) {
+  PendingQueries(int max, String configSection) {
     this.max = max;
     this.configSection = configSection;
   }
 
   /** Adds the query, or refuses it if there is no room. */
-  void add(Question question) {
-    if (questions.size() < max) {
-      questions.add(question);
+  void add(Query query) {
+    if (queries.size() < max) {
+      queries.add(query);
     } else {
-      question
+      query
           .replyTo()
           .tell(
               new StreamReply.Overloaded(
                   String.format(
                       Locale.ROOT,
                       "%,d queries wait in this stream, the limit (%s.max-pending-appends); try again with backoff",
-                      questions.size(),
+                      queries.size(),
                       configSection)));
     }
   }
 
   boolean isEmpty() {
-    return questions.isEmpty();
+    return queries.isEmpty();
   }
 
   /**
@@ -109,26 +109,26 @@ final class PendingQuestions {
    */
   Previews ask() {
     List<Previews.Receiver> receivers = new ArrayList<>();
-    for (Question question : questions.subList(asked, questions.size())) {
-      if (question.preview() != null) {
-        receivers.add(question.preview());
+    for (Query query : queries.subList(asked, queries.size())) {
+      if (query.preview() != null) {
+        receivers.add(query.preview());
       }
     }
-    asked = questions.size();
+    asked = queries.size();
     return new Previews(receivers);
   }
 
   /** Answers the queries of the request that has succeeded. */
   void answer(StreamReply.Info info) {
-    List<Question> answered = questions.subList(0, asked);
-    answered.forEach(question -> question.answer().accept(info));
+    List<Query> answered = queries.subList(0, asked);
+    answered.forEach(query -> query.answer().accept(info));
     answered.clear();
     asked = 0;
   }
 
   void refuse(StreamReply.ToAny refusal) {
-    questions.forEach(question -> question.replyTo().tell(refusal));
-    questions.clear();
+    queries.forEach(query -> query.replyTo().tell(refusal));
+    queries.clear();
     asked = 0;
   }
 }

@@ -16,7 +16,7 @@ import org.slf4j.spi.NOPLoggingEventBuilder;
 /**
  * Logs messages for operators about takeovers of streams, writes of unknown outcome and stuck writes. These can come by the thousand, so each kind is limited to a few lines per minute. A failure that is returned to a caller is logged only if it affects others, too. Thread-safe.
  */
-public final class WriterLog {
+public final class OperatorLog {
   /**
    * The manual documents this logger's name, so it must not change.
    */
@@ -28,7 +28,7 @@ public final class WriterLog {
   private final RateLimitedLog repeated;
   private final RateLimitedLog stuck;
 
-  public WriterLog(LongSupplier nanoTime) {
+  public OperatorLog(LongSupplier nanoTime) {
     this.takenOver =
         new RateLimitedLog(LOG, Level.INFO, "streams were taken over from other writers", nanoTime);
     this.lost = new RateLimitedLog(LOG, Level.WARN, "streams were lost to other writers", nanoTime);
@@ -90,8 +90,8 @@ public final class WriterLog {
   }
 
   /** Logs how many events were left out. Must be called regularly. */
-  public void sumUp() {
-    all().forEach(RateLimitedLog::sumUp);
+  public void logSuppressed() {
+    all().forEach(RateLimitedLog::logSuppressed);
   }
 
   public void close() {
@@ -134,7 +134,7 @@ public final class WriterLog {
 
     /** The log line of the next event. It is discarded if the interval already has enough lines. */
     LoggingEventBuilder next() {
-      sumUp();
+      logSuppressed();
       return admits() ? log.atLevel(level) : NOPLoggingEventBuilder.singleton();
     }
 
@@ -150,7 +150,7 @@ public final class WriterLog {
     }
 
     /** Logs how many events were left out, if the interval is over. Must be called regularly. */
-    void sumUp() {
+    void logSuppressed() {
       logLeftOut(endInterval(INTERVAL));
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So an actor leaves its term here when it stops, and the next one takes it over.
  */
-public final class OpenTerms {
+public final class InheritedTerms {
   /**
    * A term, and the epoch (period of ownership) in which it was valid.
    */
@@ -45,7 +45,7 @@ public final class OpenTerms {
   /**
    * {@code keep} is the longest time that a caller waits. Forgetting a term earlier is safe.
    */
-  public OpenTerms(Duration keep, LongSupplier nanoTime) {
+  public InheritedTerms(Duration keep, LongSupplier nanoTime) {
     this.keepNanos = keep.toNanos();
     this.nanoTime = nanoTime;
   }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The rows that writers log of their own batches, and of those that they take over. */
-class CommitLogTest {
+class WriterLogTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 

@@ -20,7 +20,7 @@ import com.datastax.oss.driver.internal.core.cql.EmptyColumnDefinitions;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
-import io.holdfast.internal.cassandra.retries.Attempts.Answer;
+import io.holdfast.internal.cassandra.retries.RequestRetries.Answer;
 import io.holdfast.internal.cassandra.retries.Failures.Sent;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import java.lang.reflect.Proxy;
@@ -38,11 +38,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write through the real {@link Attempts}, with three coordinators and a virtual clock. The
+ * One write through the real {@link RequestRetries}, with three coordinators and a virtual clock. The
  * first coordinator may be frozen. Each is in a rack of its name. The model leaves out the driver's
  * own retries and its timeout, and gives all timers one length.
  */
-final class AttemptsWorld implements Attempts.Driver {
+final class RequestRetriesWorld implements RequestRetries.Driver {
   enum Kind {
     PLAIN(Sent.PLAIN, RetryRule.REPEATABLE),
     PARTITIONS(new Sent(true, false, false), RetryRule.REPEATABLE),
@@ -96,7 +96,7 @@ final class AttemptsWorld implements Attempts.Driver {
   private @Nullable Throwable lastFailure;
   private @Nullable String violation;
 
-  AttemptsWorld(Kind kind, Bug bug, boolean freezes, Optional<String> localRack) {
+  RequestRetriesWorld(Kind kind, Bug bug, boolean freezes, Optional<String> localRack) {
     this.kind = kind;
     this.bug = bug;
     this.freezes = freezes;
@@ -104,7 +104,7 @@ final class AttemptsWorld implements Attempts.Driver {
         bug == Bug.NO_RETRIES ? NO_RETRIES : bug == Bug.NO_HEDGES ? NO_HEDGES : DEFAULTS;
     Clocks clocks = new Clocks(InstantSource.system(), () -> nanos, time -> timer());
     this.result =
-        new Attempts(this, settings, localRack, clocks, () -> {})
+        new RequestRetries(this, settings, localRack, clocks, () -> {})
             .send(
                 WRITE,
                 bug == Bug.CONDITION_FORGOTTEN ? Sent.PLAIN : kind.sent,

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param keepsAwaited matters only if the row logs a previous owner's batches again: whether the offset still lists their original entries as awaited. False in offsets of earlier releases
  * @param isLastMatch whether the rest of the row has no event with the reader's {@linkplain #isOneTag single tag}. The offset then stays valid even after retention has deleted the row
  */
-public record UsedPart(
+public record PositionInRow(
     long writer, int entry, long sequenceNr, boolean keepsAwaited, boolean isLastMatch) {
-  public UsedPart(long writer, int entry, long sequenceNr) {
+  public PositionInRow(long writer, int entry, long sequenceNr) {
     this(writer, entry, sequenceNr, false);
   }
 
-  public UsedPart(long writer, int entry, long sequenceNr, boolean keepsAwaited) {
+  public PositionInRow(long writer, int entry, long sequenceNr, boolean keepsAwaited) {
     this(writer, entry, sequenceNr, keepsAwaited, false);
   }
 
@@ -34,18 +34,18 @@ public record UsedPart(
         && filter.sliceRange().equals(FeedFilter.all().sliceRange());
   }
 
-  UsedPart withLastMatch(boolean isLast) {
-    return new UsedPart(writer, entry, sequenceNr, keepsAwaited, isLast);
+  PositionInRow withLastMatch(boolean isLast) {
+    return new PositionInRow(writer, entry, sequenceNr, keepsAwaited, isLast);
   }
 
-  boolean endsWithSameEvent(@Nullable UsedPart other) {
+  boolean endsWithSameEvent(@Nullable PositionInRow other) {
     return other != null
         && writer == other.writer
         && entry == other.entry
         && sequenceNr == other.sequenceNr;
   }
 
-  UsedPart beforeEvent() {
-    return new UsedPart(writer, entry, sequenceNr - 1, keepsAwaited);
+  PositionInRow beforeEvent() {
+    return new PositionInRow(writer, entry, sequenceNr - 1, keepsAwaited);
   }
 }

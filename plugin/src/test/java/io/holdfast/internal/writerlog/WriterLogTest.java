@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which batches share a row, and what happens to later rows while one has no answer. */
-class CommitLogTest {
+class WriterLogTest {
   /** Answers when the test does. */
   private static final class Storage implements LoneWriterStorage {
     final List<LogRow> sent = new ArrayList<>();
@@ -112,14 +112,14 @@ class CommitLogTest {
   private final Deque<CompletableFuture<Void>> pauses = new ArrayDeque<>();
   private final List<Duration> pauseLengths = new ArrayList<>();
   private final List<CompletableFuture<Void>> appended = new ArrayList<>();
-  private final CommitLog log = log(1);
+  private final WriterLog log = log(1);
 
-  private CommitLog log(int maxOpenRows) {
-    return log(maxOpenRows, CommitLog.MIN_VOID_DELAY);
+  private WriterLog log(int maxOpenRows) {
+    return log(maxOpenRows, WriterLog.MIN_VOID_DELAY);
   }
 
-  private CommitLog log(int maxOpenRows, Duration minVoidDelay) {
-    return new CommitLog(
+  private WriterLog log(int maxOpenRows, Duration minVoidDelay) {
+    return new WriterLog(
         storage,
         ID,
         new Clocks(
@@ -151,7 +151,7 @@ class CommitLogTest {
   }
 
   private static CompletableFuture<Void> append(
-      CommitLog log, LogEntry entry, CompletionStage<Void> fenced) {
+      WriterLog log, LogEntry entry, CompletionStage<Void> fenced) {
     return log.append(entry, fenced).toCompletableFuture();
   }
 
@@ -355,7 +355,7 @@ class CommitLogTest {
   void saysWhichRowHoldsItUp() {
     append("a");
     loseAnswer();
-    time.set(CommitLog.MAX_DELAY.toNanos() - 1);
+    time.set(WriterLog.MAX_DELAY.toNanos() - 1);
     assertThat(log.problem()).isEmpty();
     time.incrementAndGet();
     assertThat(log.problem())
@@ -406,7 +406,7 @@ class CommitLogTest {
 
   @Test
   void aRowThatWasRefusedFailsItsBatchesAndNoOthers() {
-    CommitLog log = log(2);
+    WriterLog log = log(2);
     UUID other = new UUID(0, 2);
     log.addDependencies(Map.of(other, 3L));
     CompletableFuture<Void> refused = append(log, entry("a"), completedFuture(null));

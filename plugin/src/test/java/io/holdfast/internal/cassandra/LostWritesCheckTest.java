@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which failed reads let a node go on after a reconnection. */
-class LossCheckTest {
+class LostWritesCheckTest {
   /** The protocol's reasons: unknown, too many tombstones, timeout, too large. */
   @ParameterizedTest
   @CsvSource({"0, false", "1, true", "2, false", "4, true"})
@@ -30,6 +30,6 @@ class LossCheckTest {
     var refusal =
         new ReadFailureException(coordinator, ConsistencyLevel.QUORUM, 0, 1, 1, false, reasons);
     var failure = new CompletionException(Failures.translate("read", refusal, Failures.Sent.PLAIN));
-    assertThat(LossCheck.isOfOneStream(failure)).isEqualTo(isSkipped);
+    assertThat(LostWritesCheck.isOfOneStream(failure)).isEqualTo(isSkipped);
   }
 }

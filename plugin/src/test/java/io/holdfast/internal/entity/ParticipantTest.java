@@ -14,11 +14,11 @@ import java.util.UUID;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
-class TransactionPartTest {
+class ParticipantTest {
   private static final long SECOND = 1_000_000_000;
 
-  private static TransactionPart part(Optional<UUID> transaction) {
-    return new TransactionPart(
+  private static Participant part(Optional<UUID> transaction) {
+    return new Participant(
         new StreamCommand.Prepare(
             List.of(),
             ExpectedVersion.any(),
@@ -33,8 +33,8 @@ class TransactionPartTest {
   void isStaleIfItsSenderMayGiveUpBeforeTheAnswer() {
     Duration patience = Duration.ofSeconds(4);
     long before = System.nanoTime();
-    TransactionPart part = part(Optional.of(UUID.randomUUID()));
-    TransactionPart question = part(Optional.empty());
+    Participant part = part(Optional.of(UUID.randomUUID()));
+    Participant question = part(Optional.empty());
     long after = System.nanoTime();
 
     assertThat(part.isStale(patience, before + 3 * SECOND)).isFalse();

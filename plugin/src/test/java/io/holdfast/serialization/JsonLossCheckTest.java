@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Losses of the first write, which a comparison of JSON with JSON cannot see. */
-class LossCheckTest {
+class JsonLossCheckTest {
   static class Bill {
     public String id = "17";
     public @Nullable Long paid;

@@ -3,8 +3,8 @@ package io.holdfast.internal.cassandra.retries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.internal.cassandra.retries.AttemptsWorld.Bug;
-import io.holdfast.internal.cassandra.retries.AttemptsWorld.Kind;
+import io.holdfast.internal.cassandra.retries.RequestRetriesWorld.Bug;
+import io.holdfast.internal.cassandra.retries.RequestRetriesWorld.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tries all orders of answers, failures and timers for one request. {@code FencingSearchTest} shows
  * that a late attempt of a plain write changes nothing.
  */
-class AttemptsSearchTest {
+class RequestRetriesSearchTest {
   private static final int STEPS = 5;
 
   /** No local rack, and that of the node that may freeze. */
@@ -47,12 +47,12 @@ class AttemptsSearchTest {
   }
 
   private static Optional<String> search(Kind kind, Bug bug, Optional<String> rack) {
-    return search(() -> new AttemptsWorld(kind, bug, false, rack), List.of())
-        .or(() -> search(() -> new AttemptsWorld(kind, bug, true, rack), List.of()));
+    return search(() -> new RequestRetriesWorld(kind, bug, false, rack), List.of())
+        .or(() -> search(() -> new RequestRetriesWorld(kind, bug, true, rack), List.of()));
   }
 
-  private static Optional<String> search(Supplier<AttemptsWorld> start, List<Integer> path) {
-    AttemptsWorld world = start.get();
+  private static Optional<String> search(Supplier<RequestRetriesWorld> start, List<Integer> path) {
+    RequestRetriesWorld world = start.get();
     path.forEach(choice -> world.choices().get(choice).run());
     int choices = path.size() < STEPS ? world.choices().size() : 0;
     Optional<String> violation = world.calmDown();

@@ -37,7 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * sample is found, only the rest of that sample can be missing. If one of those cannot be read, it
  * is <em>unchecked</em>: only its stream waits. Thread-safe.
  */
-final class LossCheck {
+final class LostWritesCheck {
   /** The wait for the remaining streams, once enough are found. No guarantee depends on it. */
   private static final Duration GRACE = Duration.ofMillis(500);
 
@@ -58,7 +58,7 @@ final class LossCheck {
   private final Set<Latest> due = ConcurrentHashMap.newKeySet();
 
   /** The requests of {@code tables} must not wait for this check. */
-  LossCheck(Tables tables, Verdicts verdicts) {
+  LostWritesCheck(Tables tables, Verdicts verdicts) {
     this.tables = tables;
     this.verdicts = verdicts;
   }

@@ -7,8 +7,8 @@ import io.holdfast.internal.cassandra.events.EventRanges.StreamRange;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.feed.fetch.WantedBatch;
 import io.holdfast.internal.feed.offset.FeedPosition;
-import io.holdfast.internal.feed.offset.UsedPart;
-import io.holdfast.internal.feed.selection.EntryPart;
+import io.holdfast.internal.feed.offset.PositionInRow;
+import io.holdfast.internal.feed.selection.SelectedEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, events 1–2 of stream a, 7 of b, and 3 of a become the {@link #ranges} a:1–3 and b:7. If only the first range fits into memory, the {@link #page} has a:1–2. Its rest is b:7 and a:3, because a:3 must not overtake b:7.
  */
-final class Window {
+final class PagePlan {
   /**
    * The events up to the first one that was not read.
    *
@@ -43,14 +43,14 @@ final class Window {
   /**
    * {@code copies} has each batch's copied events, or null. It is empty if no batch has a copy.
    */
-  Window(List<WantedBatch> batches, List<@Nullable List<EventRow>> copies) {
+  PagePlan(List<WantedBatch> batches, List<@Nullable List<EventRow>> copies) {
     this.batches = batches;
     this.copies = copies;
     this.rangeOf = new int[batches.size()];
     Map<String, Integer> lastRanges = new HashMap<>();
     for (int i = 0; i < batches.size(); i++) {
       if (copyOf(i) == null) {
-        rangeOf[i] = addToRanges(batches.get(i).part(), lastRanges);
+        rangeOf[i] = addToRanges(batches.get(i).selected(), lastRanges);
       }
     }
   }
@@ -59,16 +59,16 @@ final class Window {
     return copies.isEmpty() ? null : copies.get(batch);
   }
 
-  private int addToRanges(EntryPart part, Map<String, Integer> lastRanges) {
-    String id = part.entry().persistenceId();
-    long to = part.entry().lastSequenceNr();
+  private int addToRanges(SelectedEntry selected, Map<String, Integer> lastRanges) {
+    String id = selected.entry().persistenceId();
+    long to = selected.entry().lastSequenceNr();
     Integer last = lastRanges.get(id);
-    if (last != null && ranges.get(last).to() + 1 == part.fromSequenceNr()) {
+    if (last != null && ranges.get(last).to() + 1 == selected.fromSequenceNr()) {
       ranges.set(last, new StreamRange(id, ranges.get(last).from(), to));
       return last;
     }
     lastRanges.put(id, ranges.size());
-    ranges.add(new StreamRange(id, part.fromSequenceNr(), to));
+    ranges.add(new StreamRange(id, selected.fromSequenceNr(), to));
     return ranges.size() - 1;
   }
 
@@ -80,7 +80,7 @@ final class Window {
   private Part sourceOf(int batch, List<Part> readOfRanges) {
     List<EventRow> copy = copyOf(batch);
     if (copy != null) {
-      return new Part(copy, batches.get(batch).part().entry().lastSequenceNr(), /* deletedTo= */ 0);
+      return new Part(copy, batches.get(batch).selected().entry().lastSequenceNr(), /* deletedTo= */ 0);
     }
     return rangeOf[batch] < readOfRanges.size() ? readOfRanges.get(rangeOf[batch]) : UNREAD;
   }
@@ -90,13 +90,13 @@ final class Window {
     List<FeedRow> events = new ArrayList<>();
     long bytes = 0;
     long deleted = 0;
-    boolean isOneTag = UsedPart.isOneTag(filter);
+    boolean isOneTag = PositionInRow.isOneTag(filter);
     int lastMatched = -1; // the batch of the last event
     int[] nextRowOfRange = new int[ranges.size()]; // A range's batches take its rows in turn.
     for (int i = 0; i < batches.size(); i++) {
       WantedBatch batch = batches.get(i);
-      long first = batch.part().fromSequenceNr();
-      long last = batch.part().entry().lastSequenceNr();
+      long first = batch.selected().fromSequenceNr();
+      long last = batch.selected().entry().lastSequenceNr();
       Part source = sourceOf(i, readOfRanges);
       boolean isInRange = copyOf(i) == null;
       int next = isInRange ? nextRowOfRange[rangeOf[i]] : 0;
@@ -104,7 +104,7 @@ final class Window {
         EventRow event = source.rows().get(next++);
         if (event.sequenceNr() >= first
             && filter.includes(event.persistenceId(), event.type(), event.tags())) {
-          events.add(new FeedRow(event, batch.row().offsetAfter(batch.part(), event.sequenceNr())));
+          events.add(new FeedRow(event, batch.row().offsetAfter(batch.selected(), event.sequenceNr())));
           bytes += event.sizeInBytes();
           lastMatched = i;
         }
@@ -118,7 +118,7 @@ final class Window {
       } else if (isInRange) {
         nextRowOfRange[rangeOf[i]] = next;
       }
-      if (isOneTag && lastMatched == i && batch.row().isLast(batch.part())) {
+      if (isOneTag && lastMatched == i && batch.row().isLast(batch.selected())) {
         flagLastMatch(events);
       }
     }

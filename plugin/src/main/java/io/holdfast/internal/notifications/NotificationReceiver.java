@@ -13,8 +13,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 
 /** Receives the notifications of all nodes of the cluster, this one included. */
-public final class HintReceiver {
-  private HintReceiver() {}
+public final class NotificationReceiver {
+  private NotificationReceiver() {}
 
   /**
    * Receives notifications until the actor system ends. Call it at most once for each keyspace.

@@ -36,7 +36,7 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  * second with up to 20 nodes. With 4 receivers, a row at 0 ms is announced at once, and rows at 3
  * and 9 ms share a hint at 20 ms.
  */
-public final class HintSender extends AbstractBehavior<HintSender.Message> {
+public final class NotificationSender extends AbstractBehavior<NotificationSender.Message> {
   private static final Duration PAUSE_FOR_EACH_RECEIVER = Duration.ofMillis(5);
   private static final Duration MAX_PAUSE = Duration.ofMillis(100);
 
@@ -70,7 +70,7 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
 
   private long sentNanos = System.nanoTime();
 
-  private HintSender(
+  private NotificationSender(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
       ServiceKey<LogHint> key,
@@ -104,7 +104,7 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
         timers ->
             Behaviors.setup(
                 context ->
-                    new HintSender(context, timers, LogHint.receivers(keyspace), onReceivers)));
+                    new NotificationSender(context, timers, LogHint.receivers(keyspace), onReceivers)));
   }
 
   @Override

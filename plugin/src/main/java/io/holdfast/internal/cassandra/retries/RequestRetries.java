@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first success is the result. A request fails only when no attempt is in flight. A failure is called clean if it proves that nothing was applied, and a request's failure is clean only if those of all its attempts were. If a write times out on node A, and B refuses the retry, the caller gets the timeout, because A may still apply the write.
  */
-public final class Attempts {
+public final class RequestRetries {
   /**
    * The answer to a conditional write.
    *
@@ -63,7 +63,7 @@ public final class Attempts {
   private final Runnable onHedge;
   private final HedgeBudget budget = new HedgeBudget();
 
-  public Attempts(
+  public RequestRetries(
       Driver driver,
       CassandraSettings settings,
       Optional<String> localRack,

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>Invariant: no comparison rejects a payload without a difference that it has seen. Values that
  * cannot be compared pass.
  */
-final class LossCheck {
+final class JsonLossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(JsonEventSerializer.class);
 
   /** A shape is the structure of JSON without its values. Further shapes are checked each time. */
@@ -84,7 +84,7 @@ final class LossCheck {
    * @param openTypes the event types that are checked each time: their code may refuse some values
    * @param hiddenFields null with Jackson 3
    */
-  LossCheck(
+  JsonLossCheck(
       Level level,
       Set<Class<?>> lossyClasses,
       Set<String> openTypes,

@@ -9,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch of events that waits to be recorded in the writer log and acknowledged. The lock of the {@link CommitLog} guards it.
+ * A batch of events that waits to be recorded in the writer log and acknowledged. The lock of the {@link WriterLog} guards it.
  *
  * <p>It first waits for a log {@code row}. It is acknowledged when that row and all earlier ones are stored, and a fence read has confirmed that the writer still owns the stream. If it fails first, its entry becomes void, so that readers skip it. Either outcome makes it {@code decided}.
  *
  * <p>It normally has one entry. It has several if it adopts a previous owner's batches, that is, logs them again after a takeover.
  */
-final class Pending {
+final class PendingBatch {
   final List<LogEntry> entries;
   final int bytes;
   final CompletableFuture<Void> answer = new CompletableFuture<>();
@@ -31,7 +31,7 @@ final class Pending {
   boolean fencePassed;
   boolean decided;
 
-  Pending(List<LogEntry> entries) {
+  PendingBatch(List<LogEntry> entries) {
     this.entries = entries;
     this.bytes = entries.stream().mapToInt(LogEntry::sizeInBytes).sum();
   }
@@ -40,7 +40,7 @@ final class Pending {
    * Acknowledges the batch if all conditions are met. Returns true only the first time.
    */
   boolean acknowledge() {
-    if (decided || !fencePassed || row == null || !row.stands) {
+    if (decided || !fencePassed || row == null || !row.isReachable) {
       return false;
     }
     assert !awaitsRows : NOTHING_LOST.violated("the fence read follows the rows of a batch", row);

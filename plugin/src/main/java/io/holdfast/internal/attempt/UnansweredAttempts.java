@@ -9,8 +9,8 @@ import java.util.stream.Stream;
  * @param terms the terms of their tickets, which the actor must end
  * @param afterVersion the lowest version of their tickets. If their events are stored, they follow it
  */
-public record Unanswered(List<Long> terms, long afterVersion) {
-  public static final Unanswered NONE = new Unanswered(List.of(), Long.MAX_VALUE);
+public record UnansweredAttempts(List<Long> terms, long afterVersion) {
+  public static final UnansweredAttempts NONE = new UnansweredAttempts(List.of(), Long.MAX_VALUE);
 
   public boolean isEmpty() {
     return terms.isEmpty();
@@ -19,16 +19,16 @@ public record Unanswered(List<Long> terms, long afterVersion) {
   /**
    * Adds an attempt that was sent with this ticket.
    */
-  public Unanswered with(Ticket ticket) {
-    return new Unanswered(
+  public UnansweredAttempts with(Ticket ticket) {
+    return new UnansweredAttempts(
         ending(List.of(ticket.term())).terms(), Math.min(afterVersion, ticket.version()));
   }
 
   /**
    * Adds terms of other calls. The stream ends those too, but does not look for their events.
    */
-  Unanswered ending(List<Long> others) {
-    return new Unanswered(
+  UnansweredAttempts ending(List<Long> others) {
+    return new UnansweredAttempts(
         Stream.concat(terms.stream(), others.stream()).distinct().toList(), afterVersion);
   }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <li>{@linkplain #end Ended}: the coordinator gets the write's outcome.
  * </ol>
  */
-final class TransactionPart {
+final class Participant {
   private final @Nullable UUID transaction;
   private final ActorRef<StreamReply.ToPrepare> replyTo;
   private final ActorRef<StreamCommand> stream;
@@ -35,7 +35,7 @@ final class TransactionPart {
   /** Gets an answer when this stream has acted on the decision. */
   private @Nullable ActorRef<StreamReply.ToAppend> decisionReplyTo;
 
-  TransactionPart(
+  Participant(
       StreamCommand.Prepare command,
       ActorRef<StreamCommand> stream,
       @Nullable ActorRef<AttemptReply.Reserved> reservedTo) {
@@ -76,7 +76,7 @@ final class TransactionPart {
   /**
    * Whether the coordinator asks further streams as soon as this one is {@link #reserved}.
    */
-  boolean overlapsLaterParts() {
+  boolean overlapsLaterParticipants() {
     return reservedTo != null;
   }
 

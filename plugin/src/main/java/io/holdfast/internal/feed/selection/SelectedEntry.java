@@ -8,7 +8,7 @@ import io.holdfast.internal.writerlog.LogEntry;
  * @param index the entry's index in its log row
  * @param fromSequenceNr the first event that is needed; the reader has already had those below it
  */
-public record EntryPart(LogEntry entry, int index, long fromSequenceNr) {
+public record SelectedEntry(LogEntry entry, int index, long fromSequenceNr) {
   public long events() {
     return entry.lastSequenceNr() - fromSequenceNr + 1;
   }

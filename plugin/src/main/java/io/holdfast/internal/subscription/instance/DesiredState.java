@@ -11,16 +11,16 @@ import java.util.UUID;
  * @param isOurs whether this node's build may run it: the definition names this build, or none
  * @param selection which events this build handles, skips, or leaves to a newer build
  */
-record Orders(Subscription definition, boolean isOurs, Selection selection) {
-  static Orders of(LocalSubscription local) {
+record DesiredState(Subscription definition, boolean isOurs, Selection selection) {
+  static DesiredState of(LocalSubscription local) {
     Subscription now = local.definition();
-    return new Orders(now, local.build().countsIn(now), local.selection(now));
+    return new DesiredState(now, local.build().countsIn(now), local.selection(now));
   }
 
   /**
    * This state, but ignoring any pause or resume since the earlier one.
    */
-  Orders pausedAs(Orders earlier) {
+  DesiredState pausedAs(DesiredState earlier) {
     Subscription row =
         new Subscription(
             definition.instances(),
@@ -32,7 +32,7 @@ record Orders(Subscription definition, boolean isOurs, Selection selection) {
             definition.build(),
             definition.interruption(),
             earlier.definition.pauseStamp());
-    return new Orders(row, isOurs, selection);
+    return new DesiredState(row, isOurs, selection);
   }
 
   UUID generation() {
@@ -42,7 +42,7 @@ record Orders(Subscription definition, boolean isOurs, Selection selection) {
   /**
    * Whether an instance behaves the same under both. Each pause or resume changes the stamp.
    */
-  boolean areLike(Orders other) {
+  boolean isEquivalent(DesiredState other) {
     return generation().equals(other.generation())
         && definition.paused() == other.definition.paused()
         && definition.pauseStamp() == other.definition.pauseStamp()

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Copies.</b> Small batches are {@linkplain BatchCopy copied} for the feed's readers. The copies of a decided row are sent together with the next row, and share its disk sync.
  */
-public final class CommitLog {
+public final class WriterLog {
   static final Duration MARKER_DELAY = Duration.ofMillis(10);
 
   /**
@@ -131,7 +131,7 @@ public final class CommitLog {
    * @param confirmation completes if a read that begins after the call finds that nobody closes
    *     this log
    */
-  public CommitLog(
+  public WriterLog(
       WriterStorage storage,
       UUID writer,
       Clocks clocks,
@@ -233,7 +233,7 @@ public final class CommitLog {
     if (!enabled) {
       return stored.thenCompose(rows -> append(entry, copy, fence.get()));
     }
-    Pending batch = enqueue(entry, copy, /* isEarly= */ true);
+    PendingBatch batch = enqueue(entry, copy, /* isEarly= */ true);
     return stored
         .whenComplete(
             (rows, failure) -> {
@@ -248,9 +248,9 @@ public final class CommitLog {
                     : append(entry, copy, fence.get()));
   }
 
-  private Pending enqueue(LogEntry entry, @Nullable BatchCopy copy, boolean isEarly) {
+  private PendingBatch enqueue(LogEntry entry, @Nullable BatchCopy copy, boolean isEarly) {
     // The copy's entry is the same, but also tells readers where the copy is.
-    Pending batch = new Pending(List.of(copy == null ? entry : copy.entry()));
+    PendingBatch batch = new PendingBatch(List.of(copy == null ? entry : copy.entry()));
     batch.copy = copy;
     batch.awaitsRows = isEarly;
     synchronized (this) {
@@ -265,13 +265,13 @@ public final class CommitLog {
     return batch;
   }
 
-  private CompletionStage<Void> answerAfter(Pending batch, CompletionStage<Void> fenced) {
+  private CompletionStage<Void> answerAfter(PendingBatch batch, CompletionStage<Void> fenced) {
     fenced.whenComplete((passed, failure) -> onFenceRead(batch, failure));
     return batch.answer;
   }
 
   /** Records that the events of an early entry are stored. Returns false if it is void already. */
-  private synchronized boolean keepEarlyEntry(Pending batch) {
+  private synchronized boolean keepEarlyEntry(PendingBatch batch) {
     batch.awaitsRows = false;
     return !batch.decided;
   }
@@ -281,11 +281,11 @@ public final class CommitLog {
    */
   private void voidOverdueEntries(OpenRow row) {
     synchronized (this) {
-      List<Pending> overdue = row.awaitingRows();
+      List<PendingBatch> overdue = row.awaitingRows();
       if (overdue.isEmpty()) {
         return;
       }
-      overdue.forEach(Pending::fail);
+      overdue.forEach(PendingBatch::fail);
     }
     passDecidedRows();
   }
@@ -311,7 +311,7 @@ public final class CommitLog {
   }
 
   private CompletionStage<Void> adoptTogether(List<StoredBatch> batches) {
-    Pending adoption = new Pending(batches.stream().map(StoredBatch::entry).toList());
+    PendingBatch adoption = new PendingBatch(batches.stream().map(StoredBatch::entry).toList());
     adoption.adopted = batches;
     adoption.fencePassed = true; // It awaits no fence read: adopt() calls confirm() afterwards.
     synchronized (this) {
@@ -346,7 +346,7 @@ public final class CommitLog {
     }
   }
 
-  private void onFenceRead(Pending batch, @Nullable Throwable failure) {
+  private void onFenceRead(PendingBatch batch, @Nullable Throwable failure) {
     if (failure != null) {
       fail(List.of(batch), failure);
       return;
@@ -389,7 +389,7 @@ public final class CommitLog {
   }
 
   @GuardedBy("this")
-  private OpenRow makeRow(List<Pending> taken, boolean adopts) {
+  private OpenRow makeRow(List<PendingBatch> taken, boolean adopts) {
     List<LogEntry> logged = taken.stream().flatMap(one -> one.entries.stream()).toList();
     Moment now = clocks.now();
     OpenRow row = new OpenRow(next.make(logged, adopts, deletableTo(), now.wall()), now, taken);
@@ -473,8 +473,8 @@ public final class CommitLog {
   }
 
   /** All batches that are not acknowledged before this row is stored. */
-  private synchronized List<Pending> waitingFor(OpenRow row) {
-    List<Pending> waiting = new ArrayList<>();
+  private synchronized List<PendingBatch> waitingFor(OpenRow row) {
+    List<PendingBatch> waiting = new ArrayList<>();
     open.stream()
         .filter(other -> other.row.position() >= row.row.position())
         .forEach(other -> waiting.addAll(other.waiting));
@@ -582,10 +582,10 @@ public final class CommitLog {
     retriesStopped = true;
   }
 
-  private void fail(List<Pending> batches, Throwable failure) {
-    List<Pending> failed = new ArrayList<>();
+  private void fail(List<PendingBatch> batches, Throwable failure) {
+    List<PendingBatch> failed = new ArrayList<>();
     synchronized (this) {
-      for (Pending batch : batches) {
+      for (PendingBatch batch : batches) {
         if (batch.fail()) {
           failed.add(batch);
           backlog.remove(batch);
@@ -599,7 +599,7 @@ public final class CommitLog {
   private void onStored(OpenRow row) {
     long expectedNanos = Math.min(MAX_WRITE_TIME.toNanos(), 2 * clocks.nanosSince(row.made));
     writeTime = Duration.ofNanos(Math.max(MARKER_DELAY.toNanos(), expectedNanos));
-    List<Pending> acknowledged;
+    List<PendingBatch> acknowledged;
     boolean earlyEntriesWait;
     synchronized (this) {
       row.stored = true;
@@ -615,15 +615,15 @@ public final class CommitLog {
   }
 
   @GuardedBy("this")
-  private List<Pending> acknowledgeInStoredRows() {
-    List<Pending> acknowledged = new ArrayList<>();
+  private List<PendingBatch> acknowledgeInStoredRows() {
+    List<PendingBatch> acknowledged = new ArrayList<>();
     for (OpenRow row : open) {
       if (!row.stored) {
         break;
       }
-      if (!row.stands) {
-        row.stands = true; // It and all earlier rows are stored, so readers can reach it.
-        for (Pending batch : row.waiting) {
+      if (!row.isReachable) {
+        row.isReachable = true; // It and all earlier rows are stored, so readers can reach it.
+        for (PendingBatch batch : row.waiting) {
           if (batch.acknowledge()) { // False if it has failed, or awaits its fence read.
             acknowledged.add(batch);
           }
@@ -638,7 +638,7 @@ public final class CommitLog {
     synchronized (this) {
       while (!open.isEmpty() && open.element().isDecided()) {
         OpenRow row = open.remove();
-        for (Pending batch : row.waiting) {
+        for (PendingBatch batch : row.waiting) {
           if (batch.copy != null) { // A failed batch has dropped its copy.
             copies.add(batch.copy);
           }
