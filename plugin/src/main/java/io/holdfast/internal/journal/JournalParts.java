@@ -19,7 +19,6 @@ import io.holdfast.internal.subscriptionstore.LogRetention;
 import io.holdfast.internal.writerlog.LogRow;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorContext;
@@ -100,8 +99,7 @@ public record JournalParts(
             new BackgroundSummaries(storage, summarizer, clocks, sections),
             new DeletionExpiry(deletions, writer),
             new CutOffClaims(store, clocks, () -> writers.newAdoption(owner -> true)),
-            new StreamSweep(storage, clocks, writers::newAdoption),
-            /* runs= */ new AtomicLong()));
+            new StreamSweep(storage, clocks, writers::newAdoption)));
   }
 
   /** Makes the writers of a journal. */

@@ -5,7 +5,6 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.summary.BackgroundSummaries;
 import io.holdfast.internal.subscriptionstore.LogRetention;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,8 +20,7 @@ public record Maintenance(
     BackgroundSummaries summaries,
     DeletionExpiry expiry,
     CutOffClaims cutOffClaims,
-    StreamSweep sweep,
-    AtomicLong runs) {
+    StreamSweep sweep) {
   /** The time between calls of {@link #run}. */
   public static final Duration INTERVAL = Duration.ofSeconds(5);
 
@@ -41,8 +39,8 @@ public record Maintenance(
     summaries.maintain(); // summarizes the writer logs for selective readers
     expiry.maintain(); // removes deleted events that were kept for the feed
     cutOffClaims.maintain(); // claims the streams whose claimer has died
-    if (settings.feed() && runs.getAndIncrement() % 2 == 0) { // as often as writers send heartbeats
-      sweep.maintain();
+    if (settings.feed()) {
+      sweep.maintainIfDue(); // logs the last batches of crashed writers
     }
     writer
         .maintain()

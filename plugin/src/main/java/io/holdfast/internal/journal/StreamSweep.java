@@ -71,6 +71,9 @@ public final class StreamSweep {
 
   private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(30));
 
+  /** Due at every second {@link Maintenance} run, which is as often as writers send heartbeats. */
+  private static final Duration CHECK_INTERVAL = Maintenance.INTERVAL.multipliedBy(3).dividedBy(2);
+
   private record FailedSweep(Set<Suspicion> due, Moment at, int attempts) {}
 
   private final CassandraStorage storage;
@@ -89,6 +92,7 @@ public final class StreamSweep {
   private final Map<Suspicion, FailedSweep> failed = new HashMap<>();
 
   private volatile boolean isStopped;
+  private volatile @Nullable Moment lastCheck;
 
   /** {@code newAdoption} begins an adoption from the writers that a predicate selects. */
   public StreamSweep(
@@ -99,7 +103,16 @@ public final class StreamSweep {
     this.writers = new SuspectedWriters(storage, clocks);
   }
 
-  /** Must be called every few seconds. */
+  /** Calls {@link #maintain}, unless it has just done so. Must be called every few seconds. */
+  void maintainIfDue() {
+    Moment last = lastCheck;
+    if (last == null || clocks.remaining(CHECK_INTERVAL, last).isZero()) {
+      lastCheck = clocks.now();
+      maintain();
+    }
+  }
+
+  /** Looks for missing heartbeats, and begins the sweeps that are due. */
   public void maintain() {
     if (isReadingWriters.compareAndSet(false, true)) {
       // Failures are ignored here: a failed request reports a problem of Cassandra by itself.

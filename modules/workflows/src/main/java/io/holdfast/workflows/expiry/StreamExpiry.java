@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.internal.workflows.common.TypeSpelling;
 import io.holdfast.query.HoldfastReadJournal;
 import java.time.Duration;
 import java.time.Instant;
@@ -148,7 +149,7 @@ public final class StreamExpiry {
     requireNonNull(listener, "listener");
     ExpirySteps steps = steps();
     CompletableFuture<ExpiryProgress> result = new CompletableFuture<>();
-    Optional<TypeCheck> types = idle.map(rule -> new TypeCheck(rule.entityType()));
+    Optional<TypeSpelling> types = idle.map(rule -> new TypeSpelling(rule.entityType()));
     forEachId(id -> steps.inspect(id).thenCompose(steps::carryOut))
         .takeWhile(finding -> !result.isDone())
         .map(
@@ -157,7 +158,7 @@ public final class StreamExpiry {
               return finding;
             })
         .runFold(ExpiryProgress.NONE, (sums, finding) -> report(sums, finding, listener), system)
-        .whenComplete((sums, failure) -> types.ifPresent(TypeCheck::warn))
+        .whenComplete((sums, failure) -> types.ifPresent(StreamExpiry::warnIfMisspelt))
         .handleAsync(
             (sums, failure) ->
                 failure == null
@@ -165,6 +166,16 @@ public final class StreamExpiry {
                     : result.completeExceptionally(ExpirySteps.causeOf(failure)),
             system.executionContext());
     return result;
+  }
+
+  private static void warnIfMisspelt(TypeSpelling type) {
+    Optional<String> similar = type.suggestion();
+    if (similar.isPresent()) {
+      LOG.warn(
+          "The expiry has found no id that begins with '{}|'. Did you mean '{}'?",
+          type.wanted(),
+          similar.get());
+    }
   }
 
   private static ExpiryProgress report(

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.Attributes;
@@ -78,14 +77,9 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
    */
   private Source<List<List<Delivery>>, NotUsed> selectedInGroups(
       Source<List<Delivery>, NotUsed> events, EventSelector selector) {
-    var bursts =
-        new Bursts<List<Delivery>>(
-            MAX_GROUP_BYTES,
-            event -> Math.max(MIN_EVENT_BYTES, storedBytes(event)),
-            system.executionContext());
     return failingAfterElements(
         events
-            .via(bursts)
+            .via(bursts(MAX_GROUP_BYTES, MIN_EVENT_BYTES))
             .mapAsync(1, selector::select)
             .takeWhile(Optional::isPresent) // The selector may end the reading.
             .map(Optional::orElseThrow)
@@ -100,15 +94,20 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
    * Collects the events that arrive while the instance is busy. Several batches travel together, so
    * that the instance need not ask the stream between them.
    */
-  private static Source<List<List<Delivery>>, NotUsed> inBatches(
+  private Source<List<List<Delivery>>, NotUsed> inBatches(
       Source<List<List<Delivery>>, NotUsed> groups, int batchSize) {
     int maxWaiting = batchSize * Math.max(1, EVENTS_AT_ONCE / batchSize);
     // With a minimum weight, one limit bounds both the bytes and the number of events.
     long minWeight = Math.max(1, MAX_WAITING_BYTES / maxWaiting);
     long maxWeight = minWeight * maxWaiting;
     var ungroup = new MapConcat<List<List<Delivery>>, List<Delivery>>(group -> group);
-    Source<List<Delivery>, NotUsed> events = groups.via(ungroup);
-    return grouped(events, maxWeight, event -> Math.max(minWeight, storedBytes(event)));
+    return groups.via(ungroup).via(bursts(maxWeight, minWeight));
+  }
+
+  /** Groups events by their stored bytes. Each event counts with at least {@code minBytes}. */
+  private Bursts<List<Delivery>> bursts(long maxBytes, long minBytes) {
+    return new Bursts<>(
+        maxBytes, event -> Math.max(minBytes, storedBytes(event)), system.executionContext());
   }
 
   private static long storedBytes(List<Delivery> event) {
@@ -167,27 +166,9 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
 
   /** Fails only when the next element is requested. Pekko lets a failure overtake elements. */
   private static <T> Source<T, NotUsed> failingAfterElements(Source<T, NotUsed> source) {
-    return failureAsElement(source).map(Try::get);
-  }
-
-  /** Collects elements until the next group is requested. A failure fills a group of its own. */
-  static <T> Source<List<T>, NotUsed> grouped(
-      Source<T, NotUsed> source, long maxWeight, ToLongFunction<T> weight) {
-    return failureAsElement(source)
-        .<List<Try<T>>>batchWeighted(
-            maxWeight,
-            read -> read.isSuccess() ? weight.applyAsLong(read.get()) : maxWeight,
-            read -> new ArrayList<>(List.of(read)),
-            (all, read) -> {
-              all.add(read);
-              return all;
-            })
-        .map(group -> group.stream().map(Try::get).toList());
-  }
-
-  private static <T> Source<Try<T>, NotUsed> failureAsElement(Source<T, NotUsed> source) {
     return source
         .<Try<T>>map(Success::new)
-        .recover(PortableCalls.partial(Throwable.class, any -> true, Failure::new));
+        .recover(PortableCalls.partial(Throwable.class, any -> true, Failure::new))
+        .map(Try::get);
   }
 }

@@ -1,25 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.workflows.expiry;
+package io.holdfast.internal.workflows.common;
 
 import io.holdfast.feed.FeedFilter;
 import java.util.Locale;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Notices in one run that no id has the idle rule's type, but a similar one. Thread-safe. */
-final class TypeCheck {
-  private static final Logger LOG = LoggerFactory.getLogger(StreamExpiry.class);
-
+/**
+ * Detects a misspelt entity type during a scan of stream ids: no id has the wanted type, but some
+ * have one that differs only in case, surrounding spaces or a final "s". Thread-safe.
+ */
+public final class TypeSpelling {
   private final String wanted;
   private volatile boolean isFound;
   private volatile Optional<String> similar = Optional.empty();
 
-  TypeCheck(String wanted) {
+  public TypeSpelling(String wanted) {
     this.wanted = wanted;
   }
 
-  void see(String streamId) {
+  public String wanted() {
+    return wanted;
+  }
+
+  public void see(String streamId) {
     String type = FeedFilter.entityTypeOf(streamId);
     if (type.equals(wanted)) {
       isFound = true;
@@ -28,17 +31,13 @@ final class TypeCheck {
     }
   }
 
+  /** The type that was probably meant; empty if the wanted type was seen, or no similar one. */
+  public Optional<String> suggestion() {
+    return isFound ? Optional.empty() : similar;
+  }
+
   private static String stem(String type) {
     String lower = type.strip().toLowerCase(Locale.ROOT);
     return lower.endsWith("s") ? lower.substring(0, lower.length() - 1) : lower;
-  }
-
-  void warn() {
-    if (!isFound && similar.isPresent()) {
-      LOG.warn(
-          "The expiry has found no id that begins with '{}|'. Did you mean '{}'?",
-          wanted,
-          similar.get());
-    }
   }
 }
