@@ -7,6 +7,8 @@
  * <p>For example, an append waits in a paused node, and its retry gets a conflict from another node that has taken the stream. The paused node wakes, takes the stream back, and so begins a new term. It returns the append to its sender, which drops it.
  *
  * <p>{@link io.holdfast.internal.attempt.Admission} is the stream's side, and {@link io.holdfast.internal.attempt.AttemptSender} the caller's.
+ *
+ * <p><b>Tests.</b> In this package, start with {@code AttemptSenderTest} and {@code ProgressSearchTest}. Elsewhere in this module, see {@code internal.entity.AttemptSearchTest}. In {@code dev/integration-tests}, see {@code it.fence.UnknownThenReadTest}.
  */
 @NullMarked
 package io.holdfast.internal.attempt;

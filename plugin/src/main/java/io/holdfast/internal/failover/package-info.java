@@ -13,6 +13,8 @@
  * members it reaches, and for which shards it is the <em>home</em>. A request is <em>diverted</em>
  * if it bypasses Cluster Sharding. For example, A and B report that they do not reach C, and the
  * resolver will keep their side. Both then divert each shard of C to the same one of them.
+ *
+ * <p><b>Tests.</b> In this package, start with {@code RoutingSearchTest}, {@code ShardStaySearchTest} and {@code FailoverTest}. In {@code dev/integration-tests}, see {@code it.fence.StandInsTest}.
  */
 @NullMarked
 package io.holdfast.internal.failover;

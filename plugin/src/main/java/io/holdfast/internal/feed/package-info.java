@@ -20,6 +20,8 @@
  * does not, {@code order} merges it, {@code selection} filters its batches, {@code paging} divides
  * them, {@code fetch} reads their events, and the event store's {@code DecodedFeed} decodes these.
  * {@code cursor} drives the first four.
+ *
+ * <p><b>Tests.</b> In this package, start with {@code FeedSimulationTest} and {@code CopiesSearchTest}. In {@code dev/integration-tests}, see {@code it.query}.
  */
 @NullMarked
 package io.holdfast.internal.feed;

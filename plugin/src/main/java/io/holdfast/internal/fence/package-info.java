@@ -9,6 +9,8 @@
  * <p>The writer records every batch in its {@link WriterLog} before it acknowledges the batch. A claim records those batches again that may be in no log. A writer that shuts down gracefully stores a <em>seal</em> ({@link Sealing}). Its streams, like new ones, can then be taken with a cheap <em>bid</em> ({@link Bidding}). {@link StreamLoader} chooses the way. {@link SettledReads} and {@link ColdStreams} read a stream without owning it.
  *
  * <p>This package depends only on the writer log and on shared utilities: storage is {@link FenceStorage}, and time is {@link Clocks}. So the tests can search all interleavings of the production code.
+ *
+ * <p><b>Tests.</b> In this package, start with {@code FencingSearchTest}, {@code LastBatchTest} and {@code CachedStreamTest}. In {@code dev/integration-tests}, see {@code it.fence}.
  */
 @NullMarked
 package io.holdfast.internal.fence;

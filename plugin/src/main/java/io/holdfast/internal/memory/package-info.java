@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Bounds on the memory that caches and pages take. */
+/**
+ * Bounds on the memory that caches and pages take.
+ *
+ * <p><b>Tests.</b> In this package, start with {@code HeapShareTest}.
+ */
 @NullMarked
 package io.holdfast.internal.memory;
 

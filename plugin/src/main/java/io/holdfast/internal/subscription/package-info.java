@@ -18,6 +18,8 @@
  * </ul>
  *
  * <p>{@code control} decides who runs an instance, and {@code instance} runs it. This package has the registry, and the messages between nodes. The names of {@code LoopActor.Message} and of the serializer of {@code HandledMessage} must stay, because the first one crosses the network and configuration names the second.
+ *
+ * <p><b>Tests.</b> In this package, start with {@code HandledMessageSerializerTest}. Elsewhere in this module, see {@code internal.subscription.control.SubscriptionSimulationTest}. In {@code dev/integration-tests}, see {@code it.subscription}.
  */
 @NullMarked
 package io.holdfast.internal.subscription;

@@ -9,6 +9,8 @@
  * <p><b>Reading.</b> {@link MergedLogs} merges the logs of all writers into one sequence, in which each stream's batches are in order.
  *
  * <p>This package knows neither Pekko nor Cassandra, nor any other package except the shared classes: storage is {@link LogStorage}, time is {@link io.holdfast.internal.async.Clocks}.
+ *
+ * <p><b>Tests.</b> In this package, start with {@code WriterLogTest}, {@code MergedLogsTest} and {@code WriterListSearchTest}. Elsewhere in this module, see {@code internal.fence.FencingSearchTest}. In {@code dev/integration-tests}, see {@code it.journal.WriterLogTest}.
  */
 @NullMarked
 package io.holdfast.internal.writerlog;

@@ -6,6 +6,8 @@
  * once a later row has listed its void entries. A <em>bucket</em> is a partition of consecutive
  * positions. A <em>copy</em> repeats a small batch's events in the order of the log, so that the
  * feed need not read each stream; its <em>place</em> is a writer and a position.
+ *
+ * <p><b>Tests.</b> In this package, start with {@code LanesSearchTest}, {@code LogEntriesTest} and {@code CopyFormatTest}. In {@code dev/integration-tests}, see {@code it.query.DeletedLogRowsTest} and {@code it.query.EventCopiesTest}.
  */
 @NullMarked
 package io.holdfast.internal.cassandra.log;

@@ -6,6 +6,8 @@
  * <p>The {@code next} of {@code onAppend} is the supported way to send. For other wrappers, this
  * package guesses which append belongs to which call. Their behaviour is released: keep it, and add
  * no further case.
+ *
+ * <p><b>Tests.</b> In {@code dev/integration-tests}, see {@code internal.eventstore.wrappers.WatchedCallTest} and {@code it.wrapping}.
  */
 @NullMarked
 package io.holdfast.internal.eventstore.wrappers;

@@ -41,6 +41,8 @@
  *       forms for awaited entries, so retention keeps the row for a durable subscription.
  *   <li><code>slices:min-max:offset&#64;&#64;min-max:offset…</code> is a merged offset.
  * </ul>
+ *
+ * <p><b>Tests.</b> In this package, start with {@code FeedPositionTest} and {@code NumberRangesTest}. In {@code dev/integration-tests}, see {@code it.query.ExactResumptionTest}.
  */
 @NullMarked
 package io.holdfast.internal.feed.offset;

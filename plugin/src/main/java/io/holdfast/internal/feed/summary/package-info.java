@@ -12,6 +12,8 @@
  * entry afterwards. It includes void entries, so it does not depend on outcomes. Only a row that a
  * repair has filled in may give way to the lost one, so all readers need such a row. A summary that
  * is missing, incomplete or damaged means that its rows are read.
+ *
+ * <p><b>Tests.</b> In this package, start with {@code SummaryTest}. In {@code dev/integration-tests}, see {@code it.query.QuietTagsTest}.
  */
 @NullMarked
 package io.holdfast.internal.feed.summary;
