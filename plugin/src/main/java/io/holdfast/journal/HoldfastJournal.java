@@ -37,9 +37,13 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.BoxedUnit;
 
 /**
- * The Pekko Persistence journal plugin {@code holdfast.journal}. It stores the events of persistent actors and of the event store's streams in Cassandra. Public because Pekko creates it by name; configure it, do not call it.
+ * The Pekko Persistence journal plugin {@code holdfast.journal}. It stores the events of persistent
+ * actors and of the event store's streams in Cassandra. Public because Pekko creates it by name;
+ * configure it, do not call it.
  *
- * <p>This class is only the actor: it speaks Pekko's protocol, and delegates the work to its {@link JournalParts}. Requests of different actors run concurrently. Those of one persistence id run in order, so a restarted actor's recovery waits for the writes of its previous incarnation.
+ * <p>This class is only the actor: it speaks Pekko's protocol, and delegates the work to its {@link
+ * JournalParts}. Requests of different actors run concurrently. Those of one persistence id run in
+ * order, so a restarted actor's recovery waits for the writes of its previous incarnation.
  */
 public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2Plugin.Journal
     permits HoldfastJournal.WithOtherStorage {
@@ -54,9 +58,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
     INSTANCE
   }
 
-  /**
-   * Set instead of {@code parts} if the settings are invalid. It then fails every request.
-   */
+  /** Set instead of {@code parts} if the settings are invalid. It then fails every request. */
   private final @Nullable MisconfiguredPlugin refusal;
 
   private final @Nullable JournalParts parts;
@@ -160,7 +162,8 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
   }
 
   /**
-   * Intercepts writes and replays before Pekko's base class sees them. Its handling would cost a timer and a thread switch per write, and it can neither throttle nor cancel a replay.
+   * Intercepts writes and replays before Pekko's base class sees them. Its handling would cost a
+   * timer and a thread switch per write, and it can neither throttle nor cancel a replay.
    */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {

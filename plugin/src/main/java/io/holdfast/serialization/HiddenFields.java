@@ -32,8 +32,8 @@ import java.util.function.Predicate;
 
 /**
  * Finds values that a payload would lose because Jackson does not write their fields, such as a
- * private field without a getter. Such a field is <em>hidden</em>, and an object that has one is
- * its <em>owner</em>. Thread-safe.
+ * private field without a getter. Such a field is hidden, and an object that has one is its owner.
+ * Thread-safe.
  *
  * <p>A hidden field is not always a loss: a constructor may compute it from the others. So {@link
  * #modifySerializer} only records the hidden fields of each class that Jackson meets. For each

@@ -649,7 +649,8 @@ public final class JsonEventSerializer implements EventSerializer {
       schemaVersions.forEach(this::checkEarlierVersions);
       classes.values().forEach(check);
       Set<String> alwaysChecked = classes.keySet();
-      JsonLossCheck lossCheck = new JsonLossCheck(level, lossy, alwaysChecked, /* hiddenFields= */ null);
+      JsonLossCheck lossCheck =
+          new JsonLossCheck(level, lossy, alwaysChecked, /* hiddenFields= */ null);
       return new JsonEventSerializer(this, trees, objects, lossCheck, /* refusals= */ Map.of());
     }
 

@@ -224,7 +224,7 @@ record Records(
 
   /**
    * The failure that parks an event. If the payload has a subject, Holdfast withholds all of a
-   * failure's message but its <em>summary</em>, so the reason is passed as one.
+   * failure's message but its summary, so the reason is passed as one.
    *
    * @param reason must not quote the payload
    */

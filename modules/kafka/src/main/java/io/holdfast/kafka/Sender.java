@@ -108,13 +108,13 @@ record Sender(Producers producers, boolean mayPark) {
   }
 
   /**
-   * The exception for a failed record. If the record itself is at fault, it is
-   * <em>unpublishable</em>: the exception asks the subscription to park the event. Any other
-   * failure is a {@link KafkaException}, which is retried.
+   * The exception for a failed record. If the record itself is at fault, it is unpublishable: the
+   * exception asks the subscription to park the event. Any other failure is a {@link
+   * KafkaException}, which is retried.
    *
    * <p>If an event has a subject, Holdfast hides the messages of its failures, because they could
-   * quote personal data. These messages quote none, so they are marked as a <em>summary</em>, which
-   * stays visible.
+   * quote personal data. These messages quote none, so they are marked as a summary, which stays
+   * visible.
    */
   private static RuntimeException explain(Outgoing failed, Exception cause) {
     String event = Records.name(failed.event());

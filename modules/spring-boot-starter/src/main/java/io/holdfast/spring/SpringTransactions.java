@@ -30,9 +30,9 @@ import org.springframework.util.ClassUtils;
  * Runs a read model's transactions with the application's transaction manager for its data source.
  * Without such a bean, it uses Spring's manager for JDBC.
  *
- * <p>{@link #run} begins and ends a transaction. Its <em>participant</em> is the read model, which
- * does its work and then stores its offset, just before the commit. During that work, the read
- * model passes each piece of the application's code to {@link #call}.
+ * <p>{@link #run} begins and ends a transaction. Its participant is the read model, which does its
+ * work and then stores its offset, just before the commit. During that work, the read model passes
+ * each piece of the application's code to {@link #call}.
  *
  * @param managers in the order of preference
  */

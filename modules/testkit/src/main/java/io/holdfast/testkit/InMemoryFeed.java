@@ -31,15 +31,15 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * The feed of {@link InMemoryStreams}: a single log with the events of all streams, in the order of
- * their appends. A <em>position</em> is the number of an event in that log. An <em>offset</em>, the
- * class {@link FeedPosition}, is <em>fixed</em> if it has the position of the next event to read.
- * It may also say "now", or name a time. Thread-safe.
+ * their appends. A position is the number of an event in that log. An <em>offset</em>, the class
+ * {@link FeedPosition}, is fixed if it has the position of the next event to read. It may also say
+ * "now", or name a time. Thread-safe.
  *
- * <p>A <em>merged</em> offset has a position for each range of slices (shares of all streams),
- * because it combines the offsets of several readers. A read begins at the lowest, and skips the
- * events that their own range has passed. For example, the slices 0–511 are at 5, and the others at
- * 9. Of the events 5–8, the read delivers only those of the first range. After event 6, the offset
- * is (7, 9); after event 9, it is (10, 10).
+ * <p>A merged offset has a position for each range of slices (shares of all streams), because it
+ * combines the offsets of several readers. A read begins at the lowest, and skips the events that
+ * their own range has passed. For example, the slices 0–511 are at 5, and the others at 9. Of the
+ * events 5–8, the read delivers only those of the first range. After event 6, the offset is (7, 9);
+ * after event 9, it is (10, 10).
  */
 final class InMemoryFeed {
   private static final long FIRST = 1;

@@ -7,10 +7,9 @@
  * events, deadlines and the answers to commands. {@link io.holdfast.workflows.Workflows} runs it.
  * {@link io.holdfast.workflows.UniqueKeys} gives each key, such as an email address, to one owner.
  *
- * <p>A <em>manager</em> has many <em>processes</em>, such as one per booking, and each process has
- * a stream. An <em>input</em> is an event, a deadline or an answer to which a process reacts. The
- * result is a <em>step</em>: the process's own events, and its <em>messages</em>, which are
- * commands and deadlines.
+ * <p>A manager has many processes, such as one per booking, and each process has a stream. An input
+ * is an event, a deadline or an answer to which a process reacts. The result is a step: the
+ * process's own events, and its messages, which are commands and deadlines.
  */
 @NullMarked
 package io.holdfast.workflows;

@@ -69,7 +69,7 @@ public interface Decider<C, S, E> {
    * <p>Return false only if no erasure changes the state: {@link #evolve} must give the same result
    * for an event and its redacted form, and so must {@link #evolveErased} if there is no such form.
    * The state then outlasts erasures, and gets snapshots however many subjects its events have.
-   * These snapshots are <em>not encrypted, and never erased</em>.
+   * These snapshots are <b>not encrypted, and never erased</b>.
    */
   default boolean stateHasPersonalData() {
     return true;

@@ -44,12 +44,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>for each command, {@link #show} lets it decide, and {@link #decided} adds its events;
  *   <li>{@link #append} keeps these events. After a conflict, the next read drops them instead;
  *   <li>{@link #release} caches a mutable state, which only one command may have at a time. An
- *       immutable or copied state is <em>shareable</em>, and is cached as soon as it is folded.
+ *       immutable or copied state is shareable, and is cached as soon as it is folded.
  * </ol>
  *
- * <p>A <em>model</em> holds the application's state, and applies events to it. The state is
- * <em>expiring</em> if its stream has a {@code maxCount} or {@code maxAge}, and then serves one
- * append. Any other is <em>reusable</em> once it is read.
+ * <p>A model holds the application's state, and applies events to it. The state is expiring if its
+ * stream has a {@code maxCount} or {@code maxAge}, and then serves one append. Any other is
+ * reusable once it is read.
  */
 final class Folding<S, E> {
   static final int PAGE_EVENTS = 1_000;

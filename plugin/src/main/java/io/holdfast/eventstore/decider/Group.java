@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Commands that are decided in order, each on the state that the earlier ones have left, and whose
- * events are one append. A command with an id puts a <em>tag</em> on its events, by which a retry
- * finds them.
+ * events are one append. A command with an id puts a tag on its events, by which a retry finds
+ * them.
  *
  * <p>All decisions rest on the state before the group, and on each other. So none counts before the
  * append is stored, not even a refusal. If the append fails, so do the commands that have events in

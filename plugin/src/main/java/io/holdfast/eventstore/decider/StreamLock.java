@@ -16,7 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * One caller's side of a stream's {@link AdvisoryLock}, with which command services take turns. It
  * only prevents conflicts; no decision's correctness depends on it. The stream's actor may take it
- * away after a <em>lease</em> of one second. Call one method after the other.
+ * away after a lease of one second. Call one method after the other.
  */
 final class StreamLock {
   /** After this time the caller goes on as if it had the lock. */

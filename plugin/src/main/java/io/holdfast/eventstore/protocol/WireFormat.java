@@ -257,7 +257,9 @@ final class WireFormat {
     Stamp toStamp() {
       return new Stamp(
           term,
-          earlier == null || after == null ? UnansweredAttempts.NONE : new UnansweredAttempts(earlier, after),
+          earlier == null || after == null
+              ? UnansweredAttempts.NONE
+              : new UnansweredAttempts(earlier, after),
           /* sender= */ null);
     }
   }

@@ -12,11 +12,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets concurrent operations share one request to storage (group commit). Each request is a round. Entries that arrive while the allowed number of rounds is in flight wait, and go together in the next round. A round serves only entries that joined before it began. Thread-safe.
+ * Lets concurrent operations share one request to storage (group commit). Each request is a round.
+ * Entries that arrive while the allowed number of rounds is in flight wait, and go together in the
+ * next round. A round serves only entries that joined before it began. Thread-safe.
  *
- * <p>If no round is in flight, one begins at once. Inside {@link DeferredActions#runAfter}, it begins at the end of that block, so that the block's entries go together.
+ * <p>If no round is in flight, one begins at once. Inside {@link DeferredActions#runAfter}, it
+ * begins at the end of that block, so that the block's entries go together.
  *
- * <p>A round overlaps another only if it has enough entries to be worth a request, or if both have a single entry. The second rule keeps the two streams of a small transaction from waiting for each other.
+ * <p>A round overlaps another only if it has enough entries to be worth a request, or if both have
+ * a single entry. The second rule keeps the two streams of a small transaction from waiting for
+ * each other.
  */
 public final class GroupCommit<E> {
   private static final class Round<E> {

@@ -12,35 +12,37 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects a stream from a delayed write that its sender has already retried or abandoned. The stream's actor asks it before executing each attempt. Not thread-safe.
+ * Protects a stream from a delayed write that its sender has already retried or abandoned. The
+ * stream's actor asks it before executing each attempt. Not thread-safe.
  *
- * <p>An attempt is admitted only if its {@link Ticket} names the current <em>term</em>, a random number that changes with each recovery. For example:
+ * <p>An attempt is admitted only if its {@link Ticket} names the current <em>term</em>, a random
+ * number that changes with each recovery. For example:
+ *
  * <ol>
- * <li>An append with a ticket of term 7 is delayed, and its sender retries it.
- * <li>The retry lists term 7 as unanswered. So {@link #admit} begins a new term, say 42.
- * <li>The retry gets a ticket of term 42, and is executed.
- * <li>The first attempt arrives with term 7. It is returned to its sender, which drops it.
+ *   <li>An append with a ticket of term 7 is delayed, and its sender retries it.
+ *   <li>The retry lists term 7 as unanswered. So {@link #admit} begins a new term, say 42.
+ *   <li>The retry gets a ticket of term 42, and is executed.
+ *   <li>The first attempt arrives with term 7. It is returned to its sender, which drops it.
  * </ol>
  *
- * <p>The first attempt may instead be waiting on another node that owned the stream before. That node has lost its ownership, so storage does not let it acknowledge the write. And a retry is answered only after this node has confirmed that it is the owner.
+ * <p>The first attempt may instead be waiting on another node that owned the stream before. That
+ * node has lost its ownership, so storage does not let it acknowledge the write. And a retry is
+ * answered only after this node has confirmed that it is the owner.
  *
- * <p>A stream is blank if nothing of it is stored. It has no owner, and actors on all nodes accept {@link Ticket#FIRST} for it. So before it executes a retry, the actor creates the stream. That makes its node the owner, and shuts the other actors out.
+ * <p>A stream is blank if nothing of it is stored. It has no owner, and actors on all nodes accept
+ * {@link Ticket#FIRST} for it. So before it executes a retry, the actor creates the stream. That
+ * makes its node the owner, and shuts the other actors out.
  *
- * <p>An actor may {@linkplain InheritedTerms continue the term} of its predecessor on the same node, if the ownership is unchanged. Callers cannot tell that from an actor that never stopped.
+ * <p>An actor may {@linkplain InheritedTerms continue the term} of its predecessor on the same
+ * node, if the ownership is unchanged. Callers cannot tell that from an actor that never stopped.
  */
 public final class Admission {
-  /**
-   * How the actor must treat the attempt at the head of its queue.
-   */
+  /** How the actor must treat the attempt at the head of its queue. */
   public enum Verdict {
     DECIDE,
-    /**
-     * Return it to its sender with a new ticket.
-     */
+    /** Return it to its sender with a new ticket. */
     RETURN,
-    /**
-     * Create the blank stream first, and then ask again.
-     */
+    /** Create the blank stream first, and then ask again. */
     CREATE_STREAM
   }
 
@@ -49,9 +51,7 @@ public final class Admission {
   private boolean isBlank;
   private long epoch;
 
-  /**
-   * Whether another node may hold a ticket of this term, which it may use at any time.
-   */
+  /** Whether another node may hold a ticket of this term, which it may use at any time. */
   private boolean hasGivenTicket;
 
   /** For an actor that has not recovered yet. */
@@ -72,6 +72,7 @@ public final class Admission {
 
   /**
    * Must be called after each recovery. Begins a term, unless it can continue one.
+   *
    * @param ownedEpoch the epoch in which this node owns the stream; 0 if nobody does
    * @param inherited the {@link #open} term of the stream's previous actor on this node
    */
@@ -101,9 +102,7 @@ public final class Admission {
     isBlank = false;
   }
 
-  /**
-   * Call it right before executing an attempt, with the stream's last acknowledged state.
-   */
+  /** Call it right before executing an attempt, with the stream's last acknowledged state. */
   public Verdict admit(Stamp stamp, StreamReply.Info stream) {
     if (stamp.earlier().terms().contains(term)) {
       term = newTerms.getAsLong();

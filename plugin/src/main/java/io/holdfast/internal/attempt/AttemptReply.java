@@ -2,17 +2,15 @@
 package io.holdfast.internal.attempt;
 
 /**
- * The replies of a stream's actor that concern the protocol for safe retries, and not the command itself. The event store handles them internally. The {@link Attempt} that gets one has had no effect so far. The configuration names this interface, so it must not be renamed.
+ * The replies of a stream's actor that concern the protocol for safe retries, and not the command
+ * itself. The event store handles them internally. The {@link Attempt} that gets one has had no
+ * effect so far. The configuration names this interface, so it must not be renamed.
  */
 public sealed interface AttemptReply {
-  /**
-   * The attempt's ticket was missing or outdated. The sender may resend it with this one.
-   */
+  /** The attempt's ticket was missing or outdated. The sender may resend it with this one. */
   record Returned(Ticket ticket) implements AttemptReply {}
 
-  /**
-   * The stream can no longer tell whether an earlier attempt of the call was stored.
-   */
+  /** The stream can no longer tell whether an earlier attempt of the call was stored. */
   record Untraceable(String reason) implements AttemptReply {}
 
   /**
@@ -20,8 +18,6 @@ public sealed interface AttemptReply {
    */
   record Reserved() implements AttemptReply {}
 
-  /**
-   * Another node has taken a {@link Reserved} stream, so the transaction must start over.
-   */
+  /** Another node has taken a {@link Reserved} stream, so the transaction must start over. */
   record Displaced() implements AttemptReply {}
 }

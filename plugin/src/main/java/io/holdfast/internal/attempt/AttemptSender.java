@@ -16,32 +16,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends this node's writes to each stream in order, each with a valid {@link Ticket}. Thread-safe.
  *
- * <p>An <em>attempt</em> is one request of a call: the first one, or a retry. Its ticket is a token from the stream's actor, and is valid for one <em>term</em>, which the actor can end at any time. This is how a stream shuts out delayed attempts. This class caches one ticket per stream. If the ticket is missing or outdated, the actor returns the attempt with a new one:
+ * <p>An <em>attempt</em> is one request of a call: the first one, or a retry. Its ticket is a token
+ * from the stream's actor, and is valid for one <em>term</em>, which the actor can end at any time.
+ * This is how a stream shuts out delayed attempts. This class caches one ticket per stream. If the
+ * ticket is missing or outdated, the actor returns the attempt with a new one:
+ *
  * <ol>
- * <li>Attempts 1 and 2 are {@linkplain #open opened}, and sent with an outdated ticket.
- * <li>The stream returns 1 with a new ticket. It waits here, because 2 is still in flight.
- * <li>The stream returns 2. Both are sent again in their original order (go-back-N).
- * <li>Each is {@linkplain Entry#close closed} at its reply or timeout.
+ *   <li>Attempts 1 and 2 are {@linkplain #open opened}, and sent with an outdated ticket.
+ *   <li>The stream returns 1 with a new ticket. It waits here, because 2 is still in flight.
+ *   <li>The stream returns 2. Both are sent again in their original order (go-back-N).
+ *   <li>Each is {@linkplain Entry#close closed} at its reply or timeout.
  * </ol>
  *
- * <p>If an attempt gets no definite reply, its term is recorded in {@link UnresolvedTerms}. Each later attempt asks the stream to end that term, so the lost attempt cannot take effect after a later one has been answered.
+ * <p>If an attempt gets no definite reply, its term is recorded in {@link UnresolvedTerms}. Each
+ * later attempt asks the stream to end that term, so the lost attempt cannot take effect after a
+ * later one has been answered.
  *
- * <p>An attempt is overdue if it is still in flight after its caller's timeout. Later attempts wait until it is closed. If they ended its term instead, one caller with a short timeout could end each term before other nodes have used their tickets.
+ * <p>An attempt is overdue if it is still in flight after its caller's timeout. Later attempts wait
+ * until it is closed. If they ended its term instead, one caller with a short timeout could end
+ * each term before other nodes have used their tickets.
  *
- * <p>A ticket of any age is safe. Old ones are dropped anyway, because a retry must search all events that were appended since its ticket's version.
+ * <p>A ticket of any age is safe. Old ones are dropped anyway, because a retry must search all
+ * events that were appended since its ticket's version.
  */
 public final class AttemptSender {
   /** The tickets that an attempt may use. */
   public enum UsableTickets {
-    /**
-     * Any cached ticket.
-     */
+    /** Any cached ticket. */
     ANY,
     /** Also {@link Ticket#FIRST}, because the attempt expects the stream to be new. */
     ANY_OR_FIRST,
-    /**
-     * Only a ticket issued after the attempt began, so that it has an up-to-date version.
-     */
+    /** Only a ticket issued after the attempt began, so that it has an up-to-date version. */
     FRESH
   }
 
@@ -54,9 +59,7 @@ public final class AttemptSender {
   private final LongSupplier nanoTime;
   private volatile long cleanedNanos;
 
-  /**
-   * A ticket is cached for {@code ticketAge} after the last reply with the stream's version.
-   */
+  /** A ticket is cached for {@code ticketAge} after the last reply with the stream's version. */
   public AttemptSender(UnresolvedTerms unresolved, Duration ticketAge, LongSupplier nanoTime) {
     this.unresolved = unresolved;
     this.ticketNanos = ticketAge.toNanos();
@@ -100,18 +103,14 @@ public final class AttemptSender {
     }
   }
 
-  /**
-   * Whether an attempt whose caller has stopped waiting may still take effect in this stream.
-   */
+  /** Whether an attempt whose caller has stopped waiting may still take effect in this stream. */
   public boolean hasUnresolvedAttempt(String streamId) {
     StreamQueue queue = queues.get(streamId);
     // Check in this order: closing an overdue attempt moves it to the unresolved terms.
     return (queue != null && queue.hasOverdue()) || unresolved.of(streamId) != null;
   }
 
-  /**
-   * Whether this reply proves that the replying actor still owned the stream.
-   */
+  /** Whether this reply proves that the replying actor still owned the stream. */
   private static boolean isConfirmed(@Nullable StreamReply reply) {
     return reply instanceof StreamReply.Appended
         || reply instanceof StreamReply.AlreadyAppended
@@ -122,9 +121,12 @@ public final class AttemptSender {
   }
 
   /**
-   * A ticket that several attempts in flight share. A retry searches the events after the ticket's version, so that version must not pass an event of an attempt that is still in flight.
+   * A ticket that several attempts in flight share. A retry searches the events after the ticket's
+   * version, so that version must not pass an event of an attempt that is still in flight.
    *
-   * <p>For example, the ticket has version 4. A reply for event 5 raises it to 5. After a reply for event 6, however, event 5 may belong to an attempt in flight. Those attempts keep version 4, and later ones get a new object.
+   * <p>For example, the ticket has version 4. A reply for event 5 raises it to 5. After a reply for
+   * event 6, however, event 5 may belong to an attempt in flight. Those attempts keep version 4,
+   * and later ones get a new object.
    */
   private static final class SharedTicket {
     Ticket ticket;
@@ -134,9 +136,7 @@ public final class AttemptSender {
     }
   }
 
-  /**
-   * The open attempts to one stream, by sequence number. Its monitor also guards their fields.
-   */
+  /** The open attempts to one stream, by sequence number. Its monitor also guards their fields. */
   private final class StreamQueue {
     final String streamId;
 
@@ -192,9 +192,7 @@ public final class AttemptSender {
       }
     }
 
-    /**
-     * Sends waiting attempts in order. A returned one waits until all later ones have returned.
-     */
+    /** Sends waiting attempts in order. A returned one waits until all later ones have returned. */
     @GuardedBy("this")
     void sendWaiting() {
       while (!waiting.isEmpty() && (sent.isEmpty() || sent.lastKey() < waiting.firstKey())) {
@@ -241,9 +239,7 @@ public final class AttemptSender {
     @GuardedBy("queue")
     private @Nullable SharedTicket ownTicket;
 
-    /**
-     * The unresolved terms of other attempts, which its last message asked the stream to end.
-     */
+    /** The unresolved terms of other attempts, which its last message asked the stream to end. */
     @GuardedBy("queue")
     private UnresolvedTerms.@Nullable StreamTerms listedTerms;
 
@@ -280,7 +276,8 @@ public final class AttemptSender {
         ownTicket = queue.nextTicket;
         long term = ownTicket == null ? Ticket.NO_TERM : ownTicket.ticket.term();
         listedTerms = unresolved.of(queue.streamId);
-        UnansweredAttempts toEnd = listedTerms == null ? earlier : earlier.ending(listedTerms.terms());
+        UnansweredAttempts toEnd =
+            listedTerms == null ? earlier : earlier.ending(listedTerms.terms());
         send.accept(this, new Stamp(term, toEnd, this::takeLocalTicket));
       }
     }
@@ -293,7 +290,8 @@ public final class AttemptSender {
     }
 
     /**
-     * Records that the caller has timed out. An attempt that was sent continues, and blocks later ones. An unsent attempt will never be sent. Both must still be closed.
+     * Records that the caller has timed out. An attempt that was sent continues, and blocks later
+     * ones. An unsent attempt will never be sent. Both must still be closed.
      */
     public void setOverdue() {
       synchronized (queue) {
@@ -321,9 +319,7 @@ public final class AttemptSender {
       }
     }
 
-    /**
-     * The stream has returned the attempt with a new ticket. Resends it, unless it is closed.
-     */
+    /** The stream has returned the attempt with a new ticket. Resends it, unless it is closed. */
     public void returned(Ticket ticket) {
       synchronized (queue) {
         if (queue.sent.remove(number) != null) {
@@ -337,6 +333,7 @@ public final class AttemptSender {
 
     /**
      * Ends the attempt, and updates the unresolved terms and the cached ticket from its reply.
+     *
      * @param reply {@code null} if none came
      * @param events the number of events in the attempt
      * @return the ticket with which the attempt may have been executed; empty if it had none

@@ -9,9 +9,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The state that one append or change keeps across its attempts, which are the first request and its retries. It records which attempts may have taken effect, so that a retry does not store the same events twice. The retry loop creates it, and passes it to each attempt. Thread-safe.
+ * The state that one append or change keeps across its attempts, which are the first request and
+ * its retries. It records which attempts may have taken effect, so that a retry does not store the
+ * same events twice. The retry loop creates it, and passes it to each attempt. Thread-safe.
  *
- * <p>For example, an attempt is sent with a {@link Ticket} that the stream issued at version 5, and gets no reply. That ticket is {@linkplain #addUnanswered recorded} here, and sent with the retry. The stream invalidates the ticket, and then looks for the events after version 5. If those have been deleted, the call is <em>untraceable</em>: its outcome stays unknown.
+ * <p>For example, an attempt is sent with a {@link Ticket} that the stream issued at version 5, and
+ * gets no reply. That ticket is {@linkplain #addUnanswered recorded} here, and sent with the retry.
+ * The stream invalidates the ticket, and then looks for the events after version 5. If those have
+ * been deleted, the call is <em>untraceable</em>: its outcome stays unknown.
  */
 public final class Call {
   /** The reply to an attempt that is not sent because its call has {@linkplain #end ended}. */
@@ -34,7 +39,8 @@ public final class Call {
   private Runnable onEnd = () -> {};
 
   /**
-   * Ends the call, so that it starts no further attempt and commits no transaction. Must be called before the caller is answered while an attempt may still be in flight.
+   * Ends the call, so that it starts no further attempt and commits no transaction. Must be called
+   * before the caller is answered while an attempt may still be in flight.
    */
   public void end() {
     Runnable action;
@@ -49,16 +55,12 @@ public final class Call {
     return hasEnded;
   }
 
-  /**
-   * Starts an attempt unless the call has ended, atomically with that check.
-   */
+  /** Starts an attempt unless the call has ended, atomically with that check. */
   public synchronized <T> Optional<T> unlessEnded(Supplier<T> attempt) {
     return hasEnded ? Optional.empty() : Optional.of(attempt.get());
   }
 
-  /**
-   * Sets the action that {@link #end} runs, replacing that of the previous attempt.
-   */
+  /** Sets the action that {@link #end} runs, replacing that of the previous attempt. */
   public synchronized void onEnd(Runnable action) {
     onEnd = action;
   }

@@ -11,21 +11,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers this node's writes that got no reply, so that they cannot take effect after a later request has been answered. Thread-safe.
+ * Remembers this node's writes that got no reply, so that they cannot take effect after a later
+ * request has been answered. Thread-safe.
  *
- * <p>A stream's actor executes a write only during the <em>term</em> that the write's ticket names. So it is enough to remember that term, and to have the actor end it:
+ * <p>A stream's actor executes a write only during the <em>term</em> that the write's ticket names.
+ * So it is enough to remember that term, and to have the actor end it:
+ *
  * <ol>
- * <li>An append of term 7 times out in a mailbox. {@link AttemptSender} adds 7 here.
- * <li>The node's next attempt to that stream lists term 7, so the actor ends it.
- * <li>A definite reply confirms that the append can no longer be stored, and 7 is removed.
+ *   <li>An append of term 7 times out in a mailbox. {@link AttemptSender} adds 7 here.
+ *   <li>The node's next attempt to that stream lists term 7, so the actor ends it.
+ *   <li>A definite reply confirms that the append can no longer be stored, and 7 is removed.
  * </ol>
  *
- * <p>Entries never expire, because a delayed write may arrive at any time. Memory is bounded in two other ways. At half of the capacity, terms are ended in the background ({@link #streamToResolve}). At full capacity, writes that could need a new entry get a {@link #refusal}.
+ * <p>Entries never expire, because a delayed write may arrive at any time. Memory is bounded in two
+ * other ways. At half of the capacity, terms are ended in the background ({@link
+ * #streamToResolve}). At full capacity, writes that could need a new entry get a {@link #refusal}.
  */
 public final class UnresolvedTerms {
-  /**
-   * The limit per stream. Each attempt lists them all, and a message's size is limited.
-   */
+  /** The limit per stream. Each attempt lists them all, and a message's size is limited. */
   private static final int MAX_TERMS = 100;
 
   /** The terms of one stream. Compared by identity: each unanswered attempt makes a new object. */
@@ -44,9 +47,7 @@ public final class UnresolvedTerms {
   private final Map<String, StreamTerms> byStream = new ConcurrentHashMap<>();
   private final int maxStreams;
 
-  /**
-   * A round-robin cursor, so that a stream that cannot answer does not block the others.
-   */
+  /** A round-robin cursor, so that a stream that cannot answer does not block the others. */
   @GuardedBy("this")
   private Iterator<String> turns = Collections.emptyIterator();
 
@@ -61,19 +62,17 @@ public final class UnresolvedTerms {
   void add(String streamId, Ticket ticket) {
     byStream.compute(
         streamId,
-        (id, known) -> new StreamTerms((known == null ? UnansweredAttempts.NONE : known.attempts).with(ticket)));
+        (id, known) ->
+            new StreamTerms(
+                (known == null ? UnansweredAttempts.NONE : known.attempts).with(ticket)));
   }
 
-  /**
-   * Removes terms that have ended. If another attempt has timed out meanwhile, all are kept.
-   */
+  /** Removes terms that have ended. If another attempt has timed out meanwhile, all are kept. */
   void ended(String streamId, StreamTerms named) {
     byStream.remove(streamId, named);
   }
 
-  /**
-   * Why a write to the stream must be refused for lack of capacity; empty if it may be sent.
-   */
+  /** Why a write to the stream must be refused for lack of capacity; empty if it may be sent. */
   public Optional<String> refusal(String streamId) {
     if (isAtTermLimit(streamId)) {
       return Optional.of(
@@ -87,9 +86,7 @@ public final class UnresolvedTerms {
                 .formatted(maxStreams));
   }
 
-  /**
-   * A stream whose terms should be ended now, to free capacity for writes to this one.
-   */
+  /** A stream whose terms should be ended now, to free capacity for writes to this one. */
   public Optional<String> streamToResolve(String streamId) {
     if (isAtTermLimit(streamId)) {
       return Optional.of(streamId);

@@ -63,9 +63,15 @@ import org.apache.pekko.event.EventStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The facade through which the rest of Holdfast reaches one store's tables in Cassandra. It implements {@link FenceStorage}, the storage interface of the write protocol, and adds the operations that combine several tables. For a single request, call the table's own method through {@link #with}. Readers also get their memory budget here, and notifications of this node's writes.
+ * The facade through which the rest of Holdfast reaches one store's tables in Cassandra. It
+ * implements {@link FenceStorage}, the storage interface of the write protocol, and adds the
+ * operations that combine several tables. For a single request, call the table's own method through
+ * {@link #with}. Readers also get their memory budget here, and notifications of this node's
+ * writes.
  *
- * <p>The first use connects. Operations wait for the connection, and fail with effect {@code NONE} if it cannot be made. Those that go through {@code connection.guarded} also check that no operator's command has locked the store. Thread-safe; nothing blocks.
+ * <p>The first use connects. Operations wait for the connection, and fail with effect {@code NONE}
+ * if it cannot be made. Those that go through {@code connection.guarded} also check that no
+ * operator's command has locked the store. Thread-safe; nothing blocks.
  */
 public class CassandraStorage implements FenceStorage<EventRow> {
   private final CassandraConnection connection;
@@ -149,9 +155,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return connection.parts().fitness();
   }
 
-  /**
-   * The streams whose rows a truncation may have removed, after a check for a new truncation.
-   */
+  /** The streams whose rows a truncation may have removed, after a check for a new truncation. */
   public CompletionStage<EmptiedStreams> emptiedStreams() {
     return connection
         .watch()
@@ -256,7 +260,8 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   /**
-   * Completes the futures of {@link #nextWrite}. An insert does so itself. A transaction's events become visible only with the commit, so it needs this call as well.
+   * Completes the futures of {@link #nextWrite}. An insert does so itself. A transaction's events
+   * become visible only with the commit, so it needs this call as well.
    */
   public void signalWrite(String persistenceId) {
     connection.writeSignals().written(persistenceId);
@@ -325,7 +330,8 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   /**
-   * Completes if the schema version allows transactions. Otherwise fails with effect {@code NONE}, because nodes of earlier releases may run, which would treat an undecided batch as committed.
+   * Completes if the schema version allows transactions. Otherwise fails with effect {@code NONE},
+   * because nodes of earlier releases may run, which would treat an undecided batch as committed.
    */
   public CompletionStage<Void> allowTransactions() {
     return with(

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Recognizes the log entries of streams that a {@code TRUNCATE} has removed, as between two tests.
  * The logs and the copies keep such batches, but readers must not get them. Thread-safe.
  *
- * <p>The time of the truncation only selects the <em>suspects</em>. Their rows decide, so a wrong
- * clock hides no event, and an entry counts again when its rows are brought back. A truncation from
+ * <p>The time of the truncation only selects the suspects. Their rows decide, so a wrong clock
+ * hides no event, and an entry counts again when its rows are brought back. A truncation from
  * before the store got its id was part of a restore, and makes no suspects.
  */
 public final class EmptiedStreams {

@@ -35,7 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>A snapshot that has one of a node's writes has all earlier ones, too. So once one write of a
  * sample is found, only the rest of that sample can be missing. If one of those cannot be read, it
- * is <em>unchecked</em>: only its stream waits. Thread-safe.
+ * is unchecked: only its stream waits. Thread-safe.
  */
 final class LostWritesCheck {
   /** The wait for the remaining streams, once enough are found. No guarantee depends on it. */

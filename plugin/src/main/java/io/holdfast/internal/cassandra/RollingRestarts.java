@@ -23,10 +23,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Starts a {@link LostWritesCheck} when all Cassandra nodes have been away, one after the other. It looks
- * for the writes from before the first of these outages. Any outage may be that first one, so each
- * keeps its own sample. These writes are not read earlier, because a read would repair them, and
- * only them. Thread-safe.
+ * Starts a {@link LostWritesCheck} when all Cassandra nodes have been away, one after the other. It
+ * looks for the writes from before the first of these outages. Any outage may be that first one, so
+ * each keeps its own sample. These writes are not read earlier, because a read would repair them,
+ * and only them. Thread-safe.
  */
 final class RollingRestarts {
   /** Bounds the memory and the reads if one Cassandra node restarts again and again. */

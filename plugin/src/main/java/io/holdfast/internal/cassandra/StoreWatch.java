@@ -41,8 +41,8 @@ import org.apache.pekko.actor.Cancellable;
  * <ul>
  *   <li>After it has lost all connections, a node looks for the latest writes before any request.
  *   <li>While it writes, it looks for truncations at each tick. It also does before it stops.
- *   <li>While it uses streams or refuses something, it <em>reviews</em> the record every few
- *       seconds. The first operation after a longer pause waits for a review.
+ *   <li>While it uses streams or refuses something, it reviews the record every few seconds. The
+ *       first operation after a longer pause waits for a review.
  *   <li>It checks the keyspace after each change of its schema.
  *   <li>Once a minute, it does all of this, and reads its new writes back.
  * </ul>

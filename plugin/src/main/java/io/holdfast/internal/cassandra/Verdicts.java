@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  * Turns the evidence of lost data into findings: that of this node, which it adds to the {@link
  * DamageRecord}, and that of the record. So all nodes reach the same verdict, also after restarts.
  *
- * <p>The store is <em>emptied</em> if each table of the streams was truncated or has no row, as
- * between two tests. Nothing contradicts another row then, so the node forgets what it knew. It may
- * notice that in the middle of the next round of truncations. So the tables that it finds empty
- * count as emptied until its next operation on a stream. Thread-safe.
+ * <p>The store is emptied if each table of the streams was truncated or has no row, as between two
+ * tests. Nothing contradicts another row then, so the node forgets what it knew. It may notice that
+ * in the middle of the next round of truncations. So the tables that it finds empty count as
+ * emptied until its next operation on a stream. Thread-safe.
  */
 final class Verdicts {
   private static final int MAX_NAMED = 10;

@@ -9,7 +9,9 @@
  * creates and checks them. Each table has a class whose name ends in {@code Table}, with its
  * definition, statements and columns.
  *
- * <p><b>Tests.</b> In this package, start with {@code LostWritesCheckTest} and {@code OperationGateTest}. In {@code dev/integration-tests}, see {@code it.journal}, {@code it.failure} and {@code it.fitness}.
+ * <p><b>Tests.</b> In this package, start with {@code LostWritesCheckTest} and {@code
+ * OperationGateTest}. In {@code dev/integration-tests}, see {@code it.journal}, {@code it.failure}
+ * and {@code it.fitness}.
  */
 @NullMarked
 package io.holdfast.internal.cassandra;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Classes in queries and filters. Only a serializer knows their type names, so each class is a
- * <em>placeholder</em> among the types until it reaches a store. Placeholders that remain there are
+ * placeholder among the types until it reaches a store. Placeholders that remain there are
  * rejected.
  */
 public final class ClassTypes {

@@ -2,7 +2,8 @@
 /**
  * The types and tags by which queries and filters select events.
  *
- * <p><b>Tests.</b> In this module, see {@code internal.cassandra.events.TagIndexTest}. In {@code dev/integration-tests}, see {@code it.decider.QueriedTypesTest}.
+ * <p><b>Tests.</b> In this module, see {@code internal.cassandra.events.TagIndexTest}. In {@code
+ * dev/integration-tests}, see {@code it.decider.QueriedTypesTest}.
  */
 @NullMarked
 package io.holdfast.internal.criteria;

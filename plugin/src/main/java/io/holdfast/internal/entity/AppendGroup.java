@@ -13,11 +13,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to one stream that share one write (group commit). Each append is checked against the version that the appends before it produce, and gets its own reply, but only after the write has ended. For example, two appends expect version 4. The first joins the write as event 5. The second gets a conflict if that write succeeds; otherwise it is told to try again.
+ * Appends to one stream that share one write (group commit). Each append is checked against the
+ * version that the appends before it produce, and gets its own reply, but only after the write has
+ * ended. For example, two appends expect version 4. The first joins the write as event 5. The
+ * second gets a conflict if that write succeeds; otherwise it is told to try again.
  *
- * <p>An append in a transaction gets a write of its own, which lasts until the commit or abort. A transaction's dry run ({@code isTrial()}) writes nothing, so it may join any group.
+ * <p>An append in a transaction gets a write of its own, which lasts until the commit or abort. A
+ * transaction's dry run ({@code isTrial()}) writes nothing, so it may join any group.
  *
- * <p>The stream's actor calls {@link #take} and {@link #send}. It then reports the outcome with {@link #succeed} or {@link #fail}, or with {@link #withdraw} if another node has taken the stream.
+ * <p>The stream's actor calls {@link #take} and {@link #send}. It then reports the outcome with
+ * {@link #succeed} or {@link #fail}, or with {@link #withdraw} if another node has taken the
+ * stream.
  */
 final class AppendGroup implements InFlight {
   /** Answers a possible duplicate: reads stored events, and compares them with the append's. */
@@ -33,9 +39,7 @@ final class AppendGroup implements InFlight {
 
   /** The answer to an append if the write succeeds, and the stream's version after that append. */
   private record Answer(PendingAppend append, StreamState.Decision decision, long version) {
-    /**
-     * Whether the write contains events of this append.
-     */
+    /** Whether the write contains events of this append. */
     boolean isInTheWrite() {
       return decision instanceof StreamState.Append
           && !append.events().isEmpty()
@@ -43,7 +47,9 @@ final class AppendGroup implements InFlight {
     }
 
     /**
-     * Whether the append can safely be executed again after the write has failed. That requires that it stored nothing. In a transaction, it also must not have voted "prepared" or received the decision yet.
+     * Whether the append can safely be executed again after the write has failed. That requires
+     * that it stored nothing. In a transaction, it also must not have voted "prepared" or received
+     * the decision yet.
      */
     boolean canBeRequeued(boolean nothingStored) {
       Participant own = append.participant();
@@ -53,9 +59,7 @@ final class AppendGroup implements InFlight {
       return nothingStored || !isInTheWrite();
     }
 
-    /**
-     * A plain append without events in the failed write is only told to try again.
-     */
+    /** A plain append without events in the failed write is only told to try again. */
     void fail(StreamReply.ToWrite reply) {
       deliver(isInTheWrite() || append.isInTransaction() ? reply : InFlight.NOT_CONFIRMED);
     }
@@ -71,7 +75,9 @@ final class AppendGroup implements InFlight {
 
   private final long baseVersion;
   private final long timestampMillis;
-  private final Duration transactionTimeout; // In a transaction, limits the wait in the queue and that for the decision.
+  private final Duration
+      transactionTimeout; // In a transaction, limits the wait in the queue and that for the
+  // decision.
   private final Comparison comparison;
   private final List<RecordedEvent> events = new ArrayList<>();
   private final List<Answer> answers = new ArrayList<>();
@@ -80,9 +86,7 @@ final class AppendGroup implements InFlight {
   private @Nullable ConflictSearch search;
   private boolean needsRecentIds;
 
-  /**
-   * The stream's role in a transaction; {@code null} for a plain write.
-   */
+  /** The stream's role in a transaction; {@code null} for a plain write. */
   private @Nullable Participant participant;
 
   private AppendGroup(
@@ -151,12 +155,11 @@ final class AppendGroup implements InFlight {
     return true;
   }
 
-  /**
-   * A retry first checks whether an earlier attempt has stored its events.
-   */
+  /** A retry first checks whether an earlier attempt has stored its events. */
   private StreamState.Decision decisionOf(
       PendingAppend append, EarlierAttempts earlier, StreamState state) {
-    if (append.participant() != null && append.participant().isStale(transactionTimeout, System.nanoTime())) {
+    if (append.participant() != null
+        && append.participant().isStale(transactionTimeout, System.nanoTime())) {
       return STALE;
     } else if (state.isOfActor() && !append.events().isEmpty()) {
       return new StreamState.Refuse(
@@ -181,9 +184,7 @@ final class AppendGroup implements InFlight {
     return answers.isEmpty();
   }
 
-  /**
-   * The search in storage that the next append needs. This group must be written before it.
-   */
+  /** The search in storage that the next append needs. This group must be written before it. */
   Optional<ConflictSearch> search() {
     return Optional.ofNullable(search);
   }
@@ -202,16 +203,12 @@ final class AppendGroup implements InFlight {
     return events;
   }
 
-  /**
-   * Whether this write is in a transaction, and has voted "prepared" or received the decision.
-   */
+  /** Whether this write is in a transaction, and has voted "prepared" or received the decision. */
   boolean isPrepared() {
     return participant != null && participant.hasBegun();
   }
 
-  /**
-   * Passes on a transaction's commit or abort. False if this write is not in that transaction.
-   */
+  /** Passes on a transaction's commit or abort. False if this write is not in that transaction. */
   boolean decide(StreamCommand.EndTransaction decision) {
     return participant != null && participant.decide(decision);
   }
@@ -252,9 +249,7 @@ final class AppendGroup implements InFlight {
     answers.forEach(answer -> answer.fail(reply));
   }
 
-  /**
-   * After a takeover, returns the appends that can be executed again, and fails the others.
-   */
+  /** After a takeover, returns the appends that can be executed again, and fails the others. */
   @Override
   public List<PendingCommands.Pending> withdraw(StreamReply.ToWrite reply, boolean nothingStored) {
     List<PendingCommands.Pending> withdrawn = new ArrayList<>();

@@ -18,14 +18,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many calls a node has in flight, and queues the others in order of arrival. Thread-safe.
+ * Limits how many calls a node has in flight, and queues the others in order of arrival.
+ * Thread-safe.
  *
- * <p>Without a limit, all calls of an overloaded node would time out together, and their callers could not know whether they were stored. A call that waits here has not been sent, so it can be refused with the certainty that nothing was stored. A call keeps its slot across its retries.
+ * <p>Without a limit, all calls of an overloaded node would time out together, and their callers
+ * could not know whether they were stored. A call that waits here has not been sent, so it can be
+ * refused with the certainty that nothing was stored. A call keeps its slot across its retries.
  */
 public final class CallQueue {
-  /**
-   * The estimated memory of a call, not counting its events.
-   */
+  /** The estimated memory of a call, not counting its events. */
   private static final int CALL_BYTES = 2 << 10;
 
   private final NodeLimits limits;
@@ -91,9 +92,7 @@ public final class CallQueue {
     }
   }
 
-  /**
-   * Runs a query when a slot is free, and passes it the remaining time.
-   */
+  /** Runs a query when a slot is free, and passes it the remaining time. */
   public CompletionStage<SizedQuery.Answer> query(
       Function<Duration, CompletionStage<SizedQuery.Answer>> query) {
     Clocks.Moment called = clocks.now();
@@ -106,7 +105,9 @@ public final class CallQueue {
 
   /**
    * Runs a call when a slot is free.
-   * @param timeout for the whole call. The call waits at most two thirds of it, which leaves time for one attempt
+   *
+   * @param timeout for the whole call. The call waits at most two thirds of it, which leaves time
+   *     for one attempt
    * @param refused makes the result of a call that is refused and never sent
    */
   public <R> CompletionStage<R> run(
@@ -173,9 +174,7 @@ public final class CallQueue {
     }
   }
 
-  /**
-   * A short burst may exceed the queue's limit. It is one if the oldest waiting call is recent.
-   */
+  /** A short burst may exceed the queue's limit. It is one if the oldest waiting call is recent. */
   private synchronized boolean isBurst() {
     Call<?> first = turns.firstWaiting();
     return first != null

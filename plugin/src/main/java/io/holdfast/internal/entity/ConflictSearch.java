@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Searches stored events backwards for one that violates an append's condition "no event matches".
  * For example, the condition covers the events after 20, and the {@link EventIndex} knows only
  * those after 900. The search visits 900 ({@code to}) down to 21 ({@code above} is 20), up to the
- * first match. It also records the <em>names</em>, the types and tags, that it sees. The index
- * takes them over, so the next append may need no search. Used by one thread at a time.
+ * first match. It also records the names, the types and tags, that it sees. The index takes them
+ * over, so the next append may need no search. Used by one thread at a time.
  */
 public final class ConflictSearch {
   /**

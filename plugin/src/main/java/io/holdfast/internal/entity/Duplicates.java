@@ -9,11 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells the retry of a stored append from a different append that reuses its event ids. The ids serve as idempotency keys: a retry gets "already appended", and any other reuse gets a conflict.
+ * Tells the retry of a stored append from a different append that reuses its event ids. The ids
+ * serve as idempotency keys: a retry gets "already appended", and any other reuse gets a conflict.
  *
- * <p>The caller passes the stored events at the versions that the append's events would have. The append is a retry if each event is in its place, with the same id, type, content type and an equivalent payload. Metadata is not compared, because a retry may have another trace id or time.
+ * <p>The caller passes the stored events at the versions that the append's events would have. The
+ * append is a retry if each event is in its place, with the same id, type, content type and an
+ * equivalent payload. Metadata is not compared, because a retry may have another trace id or time.
  *
- * <p>The stream may have been truncated in the middle of the append. The remaining events are then proof enough, because an append is stored atomically. For example, an append of a, b, c expected version 4, and the events up to 5 are deleted. It is a retry if events 6 and 7 are b and c.
+ * <p>The stream may have been truncated in the middle of the append. The remaining events are then
+ * proof enough, because an append is stored atomically. For example, an append of a, b, c expected
+ * version 4, and the events up to 5 are deleted. It is a retry if events 6 and 7 are b and c.
  */
 public final class Duplicates {
   /**
@@ -84,9 +89,7 @@ public final class Duplicates {
     return matches;
   }
 
-  /**
-   * How many of the append's events have been deleted, assuming that it was stored.
-   */
+  /** How many of the append's events have been deleted, assuming that it was stored. */
   private static int countDeleted(
       List<EventData> events, List<StreamReply.EventAt> stored, ExpectedVersion expected) {
     if (stored.isEmpty()) {
@@ -107,9 +110,7 @@ public final class Duplicates {
     return 0;
   }
 
-  /**
-   * All events of the append, for the reply. Deleted ones are taken from the retry itself.
-   */
+  /** All events of the append, for the reply. Deleted ones are taken from the retry itself. */
   private static List<StreamReply.EventAt> withDeleted(
       List<EventData> deleted, List<StreamReply.EventAt> stored, int kept) {
     RecordedEvent firstStored = stored.get(0).event();
@@ -128,7 +129,8 @@ public final class Duplicates {
   }
 
   /** Refuses an append with the id of an event that has another version. */
-  static StreamReply.ToAppend idConflictAt(String id, long at, ExpectedVersion expected, long version) {
+  static StreamReply.ToAppend idConflictAt(
+      String id, long at, ExpectedVersion expected, long version) {
     return new StreamReply.Conflict(expected, version, Reason.KnownIds.elsewhere(id, at).encode());
   }
 }

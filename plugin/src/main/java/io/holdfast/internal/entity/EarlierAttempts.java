@@ -10,14 +10,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Checks whether an earlier attempt of an append, which got no reply, has already stored the events that its retry brings. Without this check, they could be stored twice.
+ * Checks whether an earlier attempt of an append, which got no reply, has already stored the events
+ * that its retry brings. Without this check, they could be stored twice.
  *
- * <p>The retry carries a version that the stream had reached before its earlier attempts, so their events can only lie after that version. An exact expected version says precisely where. Otherwise the id of the last event is looked up among the stream's recent ids.
+ * <p>The retry carries a version that the stream had reached before its earlier attempts, so their
+ * events can only lie after that version. An exact expected version says precisely where. Otherwise
+ * the id of the last event is looked up among the stream's recent ids.
  *
- * <p>For example, an append of two events was first sent at version 7, so it ends at version 9 or later. If the recent ids reach back to 9 and lack its last id, nothing was stored. If they do not reach back that far, the retry is <em>untraceable</em>: its outcome stays unknown. Unlike {@link StreamState#decide}, this check also counts events that {@code maxCount} hides.
+ * <p>For example, an append of two events was first sent at version 7, so it ends at version 9 or
+ * later. If the recent ids reach back to 9 and lack its last id, nothing was stored. If they do not
+ * reach back that far, the retry is <em>untraceable</em>: its outcome stays unknown. Unlike {@link
+ * StreamState#decide}, this check also counts events that {@code maxCount} hides.
  */
 record EarlierAttempts(
-    StreamState stream, List<EventData> events, ExpectedVersion expected, UnansweredAttempts earlier) {
+    StreamState stream,
+    List<EventData> events,
+    ExpectedVersion expected,
+    UnansweredAttempts earlier) {
 
   /** Whether the recent ids must be read before {@link #find}, even if the expectation fails. */
   boolean needsRecentIds() {
@@ -37,7 +46,8 @@ record EarlierAttempts(
     String id = events.get(events.size() - 1).id();
     long end = ids == null ? 0 : ids.versionOf(id).orElse(0);
     if (end >= lowestEnd()) {
-      StreamReply.ToAppend idConflict = Duplicates.idConflictAt(id, end, expected, stream.version());
+      StreamReply.ToAppend idConflict =
+          Duplicates.idConflictAt(id, end, expected, stream.version());
       return Optional.of(compareEndingAt(end, idConflict));
     }
     boolean isRuledOut = ids != null && ids.reachesBackTo(lowestEnd());
@@ -54,9 +64,7 @@ record EarlierAttempts(
         : OptionalLong.empty();
   }
 
-  /**
-   * Whether the stream has grown enough since the earlier attempts to contain their events.
-   */
+  /** Whether the stream has grown enough since the earlier attempts to contain their events. */
   private boolean mayBeStored() {
     if (earlier.isEmpty() || events.isEmpty()) {
       return false;

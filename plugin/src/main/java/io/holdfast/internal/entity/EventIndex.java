@@ -15,11 +15,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory index of one stream's event types and tags. It checks an append's condition "no event matches this query" without reading storage, where it can. Not thread-safe.
+ * An in-memory index of one stream's event types and tags. It checks an append's condition "no
+ * event matches this query" without reading storage, where it can. Not thread-safe.
  *
- * <p>Types and tags are both called names here. The index maps each name to the last version at which it occurred. If type T last occurred at version 90 and tag x at 40, no event above 40 has both. The index also keeps the most recent events, among which it can {@link #find} a match.
+ * <p>Types and tags are both called names here. The index maps each name to the last version at
+ * which it occurred. If type T last occurred at version 90 and tag x at 40, no event above 40 has
+ * both. The index also keeps the most recent events, among which it can {@link #find} a match.
  *
- * <p>Both structures start empty and are bounded. For older events, a {@link ConflictSearch} reads storage, and its findings are added here.
+ * <p>Both structures start empty and are bounded. For older events, a {@link ConflictSearch} reads
+ * storage, and its findings are added here.
  */
 final class EventIndex {
   /** How many names, and how many recent events, an index remembers. */
@@ -50,9 +54,7 @@ final class EventIndex {
   /** Names that are not in the map do not occur above this version. */
   private long namesKnownAbove;
 
-  /**
-   * A ring buffer of the recent events, indexed by version modulo its length.
-   */
+  /** A ring buffer of the recent events, indexed by version modulo its length. */
   private final @Nullable Entry[] recent;
 
   private final long versionAtStart;
@@ -100,15 +102,14 @@ final class EventIndex {
   }
 
   /**
-   * Notes that a condition looks above this version. If that is old, old names are kept from now on.
+   * Notes that a condition looks above this version. If that is old, old names are kept from now
+   * on.
    */
   void askedAbove(long above) {
     keepsOldNames |= !isRecent(above);
   }
 
-  /**
-   * Extends the index backwards with the names that a search has seen, if that leaves no gap.
-   */
+  /** Extends the index backwards with the names that a search has seen, if that leaves no gap. */
   void addOlder(ConflictSearch search) {
     boolean leavesGap = search.to() < namesKnownAbove;
     boolean reachesFurtherBack = search.namesAbove() < namesKnownAbove;

@@ -11,7 +11,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Determines which events of a stream a reader may see: those that are not deleted, and are within the stream's {@code maxCount} and {@code maxAge}. Events beyond these limits are deleted only later, in the background, so every read must apply the limits itself.
+ * Determines which events of a stream a reader may see: those that are not deleted, and are within
+ * the stream's {@code maxCount} and {@code maxAge}. Events beyond these limits are deleted only
+ * later, in the background, so every read must apply the limits itself.
  */
 public final class KeptEvents {
   private KeptEvents() {}

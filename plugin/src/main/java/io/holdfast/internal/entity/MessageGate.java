@@ -18,9 +18,13 @@ import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Guards the messages that an application sends directly to streams' actors, without the event store's API. It rejects invalid appends, and forwards all other messages to the shard region in order. Thread-safe.
+ * Guards the messages that an application sends directly to streams' actors, without the event
+ * store's API. It rejects invalid appends, and forwards all other messages to the shard region in
+ * order. Thread-safe.
  *
- * <p>A node may send only if its settings agree with those of its cluster, which {@link Agreement} checks. Otherwise messages are answered as unavailable. Until the node has joined, they are buffered here, because the region would deliver them without that check.
+ * <p>A node may send only if its settings agree with those of its cluster, which {@link Agreement}
+ * checks. Otherwise messages are answered as unavailable. Until the node has joined, they are
+ * buffered here, because the region would deliver them without that check.
  */
 final class MessageGate {
   private static final Duration JOIN_POLL = Duration.ofMillis(50);
@@ -50,7 +54,8 @@ final class MessageGate {
   }
 
   /**
-   * A reference to use instead of the region. It has no mailbox, so a later call of the event store cannot overtake a message.
+   * A reference to use instead of the region. It has no mailbox, so a later call of the event store
+   * cannot overtake a message.
    */
   static ActorRef before(
       ActorRef region,
@@ -69,7 +74,8 @@ final class MessageGate {
   }
 
   /**
-   * Validates an append on the sender's node. Only this node has the sender's serializers, and remoting would silently drop an append that is too large or not valid Unicode.
+   * Validates an append on the sender's node. Only this node has the sender's serializers, and
+   * remoting would silently drop an append that is too large or not valid Unicode.
    */
   private boolean rejectIfInvalid(ShardingEnvelope<?> envelope) {
     PendingAppend append;

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * Combines the answers of a transaction's streams, each of which was asked whether its events (its
- * <em>part</em>) fit. {@link StreamTransaction} and the test kit call it. For streams A and B:
+ * part) fit. {@link StreamTransaction} and the test kit call it. For streams A and B:
  *
  * <ul>
  *   <li>Both fit: the transaction is written.

@@ -14,13 +14,17 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream's side of a two-phase commit, which {@link StreamTransaction} coordinates on the caller's node. Only the stream's actor uses it, except for {@link #prepared}, which the journal calls. It goes through these states:
+ * One stream's side of a two-phase commit, which {@link StreamTransaction} coordinates on the
+ * caller's node. Only the stream's actor uses it, except for {@link #prepared}, which the journal
+ * calls. It goes through these states:
+ *
  * <ol>
- * <li>Queued. It ends here if it is refused, or if it is a dry run (a <em>trial</em>), which {@link #fits} answers.
- * <li>{@link #reserved}: its write has begun, and the coordinator may ask its next stream.
- * <li>{@link #prepared}: its events are written, it has voted, and it waits for the decision.
- * <li>{@linkplain #decide Decided}: the journal learns of the commit or the abort.
- * <li>{@linkplain #end Ended}: the coordinator gets the write's outcome.
+ *   <li>Queued. It ends here if it is refused, or if it is a dry run (a <em>trial</em>), which
+ *       {@link #fits} answers.
+ *   <li>{@link #reserved}: its write has begun, and the coordinator may ask its next stream.
+ *   <li>{@link #prepared}: its events are written, it has voted, and it waits for the decision.
+ *   <li>{@linkplain #decide Decided}: the journal learns of the commit or the abort.
+ *   <li>{@linkplain #end Ended}: the coordinator gets the write's outcome.
  * </ol>
  */
 final class Participant {
@@ -46,23 +50,24 @@ final class Participant {
   }
 
   /**
-   * The transaction's id; {@code null} for a dry run, which only asks whether the append would succeed.
+   * The transaction's id; {@code null} for a dry run, which only asks whether the append would
+   * succeed.
    */
   @Nullable UUID transaction() {
     return transaction;
   }
 
   /**
-   * Whether it has been queued for so long that the coordinator may time out before it is answered. It would then block the stream until the abort, and make the participants behind it stale as well. A quarter of the time is reserved for the write, except in a dry run.
+   * Whether it has been queued for so long that the coordinator may time out before it is answered.
+   * It would then block the stream until the abort, and make the participants behind it stale as
+   * well. A quarter of the time is reserved for the write, except in a dry run.
    */
   boolean isStale(Duration senderWait, long nowNanos) {
     long maxWaitNanos = transaction == null ? senderWait.toNanos() : senderWait.toNanos() / 4 * 3;
     return nowNanos - arrivedNanos > maxWaitNanos;
   }
 
-  /**
-   * Whether the stream has voted "prepared", or has received a decision.
-   */
+  /** Whether the stream has voted "prepared", or has received a decision. */
   boolean hasBegun() {
     return hasSaidPrepared || decisionReplyTo != null;
   }
@@ -73,9 +78,7 @@ final class Participant {
     }
   }
 
-  /**
-   * Whether the coordinator asks further streams as soon as this one is {@link #reserved}.
-   */
+  /** Whether the coordinator asks further streams as soon as this one is {@link #reserved}. */
   boolean overlapsLaterParticipants() {
     return reservedTo != null;
   }
@@ -84,18 +87,14 @@ final class Participant {
     replyTo.tell(new StreamReply.Prepared(null)); // After a dry run, nobody awaits a decision.
   }
 
-  /**
-   * Votes "prepared". The result is true for a commit, and fails if no decision comes in time.
-   */
+  /** Votes "prepared". The result is true for a commit, and fails if no decision comes in time. */
   CompletionStage<Boolean> prepared(Duration decisionTimeout) {
     hasSaidPrepared = true;
     replyTo.tell(new StreamReply.Prepared(stream));
     return Stages.limited(decisionTimeout, committed, SharedThreads.workers());
   }
 
-  /**
-   * Receives the decision. Returns false if it is about another transaction.
-   */
+  /** Receives the decision. Returns false if it is about another transaction. */
   boolean decide(StreamCommand.EndTransaction decision) {
     if (!decision.transaction().equals(transaction)) {
       return false;

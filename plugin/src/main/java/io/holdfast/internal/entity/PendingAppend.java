@@ -15,13 +15,17 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An append in the queue of a stream's actor. Three messages can append: {@code Append}, {@code AppendBatch}, and a transaction's {@code Prepare}. This record is their common form.
- * @param freshIds whether the event ids cannot be stored yet, because they were generated for this call and this is its first attempt
+ * An append in the queue of a stream's actor. Three messages can append: {@code Append}, {@code
+ * AppendBatch}, and a transaction's {@code Prepare}. This record is their common form.
+ *
+ * @param freshIds whether the event ids cannot be stored yet, because they were generated for this
+ *     call and this is its first attempt
  * @param bytes the size of the events
  * @param nameBytes the size of the events' types and tags
  * @param searched the result of a search in storage for events that violate the append's condition
  * @param participant the stream's role in a transaction; {@code null} for a plain append
- * @param stamp lets the stream recognize a delayed attempt that a retry has replaced; {@code null} if the sender gave none
+ * @param stamp lets the stream recognize a delayed attempt that a retry has replaced; {@code null}
+ *     if the sender gave none
  */
 record PendingAppend(
     List<EventData> events,
@@ -96,16 +100,12 @@ record PendingAppend(
             || expectedVersion.equals(ExpectedVersion.exactly(0)));
   }
 
-  /**
-   * Whether this is a transaction's dry run, which only asks whether the append would succeed.
-   */
+  /** Whether this is a transaction's dry run, which only asks whether the append would succeed. */
   boolean isTrial() {
     return participant != null && participant.transaction() == null;
   }
 
-  /**
-   * Whether the stream must wait for a commit or abort after it has written the events.
-   */
+  /** Whether the stream must wait for a commit or abort after it has written the events. */
   boolean isInTransaction() {
     return participant != null && participant.transaction() != null;
   }
@@ -122,9 +122,7 @@ record PendingAppend(
         : limits.checkExpectedVersion(expectedVersion).or(() -> limits.checkEvents(events));
   }
 
-  /**
-   * Validates an append that an application's actor has sent directly, including its raw bytes.
-   */
+  /** Validates an append that an application's actor has sent directly, including its raw bytes. */
   static Optional<String> checkMessage(
       StreamLimits limits, List<EventData> events, ExpectedVersion expectedVersion) {
     return limits

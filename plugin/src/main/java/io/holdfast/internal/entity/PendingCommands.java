@@ -14,7 +14,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of a stream's actor: the appends and changes that wait while a write is in flight, in order of arrival. Their number and total size are limited, so that an overloaded stream refuses commands instead of exhausting the heap. Not thread-safe.
+ * The queue of a stream's actor: the appends and changes that wait while a write is in flight, in
+ * order of arrival. Their number and total size are limited, so that an overloaded stream refuses
+ * commands instead of exhausting the heap. Not thread-safe.
  */
 final class PendingCommands {
   sealed interface Pending permits PendingAppend, PendingChange {
@@ -23,13 +25,12 @@ final class PendingCommands {
     ActorRef<?> replyTo();
 
     /**
-     * The header that makes retries safe. {@code null} if an application's actor sent the command directly, or a node of an earlier release.
+     * The header that makes retries safe. {@code null} if an application's actor sent the command
+     * directly, or a node of an earlier release.
      */
     @Nullable Stamp stamp();
 
-    /**
-     * Sends a reply of the retry protocol. Only for a command that has a stamp.
-     */
+    /** Sends a reply of the retry protocol. Only for a command that has a stamp. */
     default void answer(AttemptReply reply) {
       replyTo().<Object>unsafeUpcast().tell(reply);
     }
@@ -53,9 +54,7 @@ final class PendingCommands {
   private final String configSection;
   private long bytes;
 
-  /**
-   * Whether the commands have been queued again once already; see {@link #requeue}.
-   */
+  /** Whether the commands have been queued again once already; see {@link #requeue}. */
   private boolean wasRequeued;
 
   PendingCommands(int maxAppends, int maxBytes, String configSection) {
@@ -110,9 +109,7 @@ final class PendingCommands {
     return queue.isEmpty();
   }
 
-  /**
-   * Sets the first command aside until {@link #resume}, so that later ones overtake it.
-   */
+  /** Sets the first command aside until {@link #resume}, so that later ones overtake it. */
   void defer() {
     deferred.add(queue.remove());
   }
@@ -134,7 +131,10 @@ final class PendingCommands {
   }
 
   /**
-   * Puts commands back at the head of the queue after another node has taken the stream. Two live nodes could take it from each other for ever, so a command without a stamp is refused the second time in a row. A command with a stamp needs no such limit: it ends when its sender stops waiting.
+   * Puts commands back at the head of the queue after another node has taken the stream. Two live
+   * nodes could take it from each other for ever, so a command without a stamp is refused the
+   * second time in a row. A command with a stamp needs no such limit: it ends when its sender stops
+   * waiting.
    */
   void requeue(List<Pending> withdrawn, StreamReply.ToWrite refusal) {
     Deque<Pending> lastFirst = new ArrayDeque<>();
@@ -149,9 +149,7 @@ final class PendingCommands {
     wasRequeued = !wasRequeued; // After the refusals, new commands get two chances again.
   }
 
-  /**
-   * Resets the count of {@link #requeue}, after a request that ended without a takeover.
-   */
+  /** Resets the count of {@link #requeue}, after a request that ended without a takeover. */
   void resetRequeueLimit() {
     wasRequeued = false;
   }

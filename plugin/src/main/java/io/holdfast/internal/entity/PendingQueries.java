@@ -15,7 +15,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queries that wait in a stream's actor, up to a limit. Another node may have taken the stream over, so the actor cannot answer a linearizable query from memory alone. The query waits here until a journal request that began after its arrival has succeeded. Not thread-safe.
+ * The queries that wait in a stream's actor, up to a limit. Another node may have taken the stream
+ * over, so the actor cannot answer a linearizable query from memory alone. The query waits here
+ * until a journal request that began after its arrival has succeeded. Not thread-safe.
  */
 final class PendingQueries {
   /** A query or a read of events. Its {@code answer} replies, given the stream's state. */
@@ -105,7 +107,9 @@ final class PendingQueries {
 
   /**
    * Records that a journal request begins, whose success will answer all queries that wait now.
-   * @return the queries that want the probable answer in advance. Those left over from a failed request are excluded, because they may have had it already
+   *
+   * @return the queries that want the probable answer in advance. Those left over from a failed
+   *     request are excluded, because they may have had it already
    */
   Previews ask() {
     List<Previews.Receiver> receivers = new ArrayList<>();

@@ -9,7 +9,11 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Saves readers a round trip. While a stream's actor confirms its version with the journal, this class sends the probable answer, a <em>preview</em>, to the waiting {@link SizedQuery queries}. Their callers start to read the events at once. They use those events only if the final answer says that the preview was <em>settled</em>: no takeover could remove its events any more. One instance serves one journal request. Thread-safe.
+ * Saves readers a round trip. While a stream's actor confirms its version with the journal, this
+ * class sends the probable answer, a <em>preview</em>, to the waiting {@link SizedQuery queries}.
+ * Their callers start to read the events at once. They use those events only if the final answer
+ * says that the preview was <em>settled</em>: no takeover could remove its events any more. One
+ * instance serves one journal request. Thread-safe.
  */
 record Previews(List<Receiver> receivers) implements OwnerRequest.PreviewListener {
   /** A query that wants a preview. */

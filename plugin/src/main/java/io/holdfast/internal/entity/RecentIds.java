@@ -7,7 +7,9 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * The ids of a stream's most recent events. Event ids serve as idempotency keys, so the stream's actor looks an append's ids up here to recognize a retry. The {@link Window} bounds the memory, and so also how late a retry can be recognized by its id alone. Not thread-safe.
+ * The ids of a stream's most recent events. Event ids serve as idempotency keys, so the stream's
+ * actor looks an append's ids up here to recognize a retry. The {@link Window} bounds the memory,
+ * and so also how late a retry can be recognized by its id alone. Not thread-safe.
  */
 final class RecentIds {
   /**

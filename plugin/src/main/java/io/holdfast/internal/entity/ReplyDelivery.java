@@ -13,9 +13,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves replies from the few threads that run the streams' actors to the threads that run the application's callbacks, which may be slow. The replies of one stream keep their order, and a slow callback delays no other stream. Thread-safe.
+ * Moves replies from the few threads that run the streams' actors to the threads that run the
+ * application's callbacks, which may be slow. The replies of one stream keep their order, and a
+ * slow callback delays no other stream. Thread-safe.
  *
- * <p>Replies come in bursts, because one write to Cassandra acknowledges many appends. A burst is handed over as a whole: waking a thread for each reply would cost more than the reply itself.
+ * <p>Replies come in bursts, because one write to Cassandra acknowledges many appends. A burst is
+ * handed over as a whole: waking a thread for each reply would cost more than the reply itself.
  */
 final class ReplyDelivery {
   private final class StreamQueue implements Runnable {

@@ -51,14 +51,19 @@ import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrateg
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller's access to streams in a cluster. Each stream has one actor, which Cluster Sharding places on some node. Writes and queries for a stream's version go to that actor, through {@link StreamRequests}. Events, snapshots and encryption keys are read directly from Cassandra. This is the only class of its package that may use Cassandra, so the node's readiness checks are here, too.
+ * The caller's access to streams in a cluster. Each stream has one actor, which Cluster Sharding
+ * places on some node. Writes and queries for a stream's version go to that actor, through {@link
+ * StreamRequests}. Events, snapshots and encryption keys are read directly from Cassandra. This is
+ * the only class of its package that may use Cassandra, so the node's readiness checks are here,
+ * too.
  *
- * <p>Each write method sends one attempt; the caller does the retrying. An attempt carries a {@link Ticket}, a token that the stream can invalidate. If an attempt's outcome is uncertain, its ticket is recorded in the {@link Call}. The retry then asks the stream to invalidate that ticket, so that at most one attempt takes effect.
+ * <p>Each write method sends one attempt; the caller does the retrying. An attempt carries a {@link
+ * Ticket}, a token that the stream can invalidate. If an attempt's outcome is uncertain, its ticket
+ * is recorded in the {@link Call}. The retry then asks the stream to invalidate that ticket, so
+ * that at most one attempt takes effect.
  */
 public final class ShardedStreams implements Streams {
-  /**
-   * A query divides the read timeout among this many attempts.
-   */
+  /** A query divides the read timeout among this many attempts. */
   private static final int QUERY_ATTEMPTS = 3;
 
   private static final Duration BASE_PROBE_TIMEOUT = Duration.ofMillis(400);
@@ -75,7 +80,8 @@ public final class ShardedStreams implements Streams {
   private final Duration readTimeout;
 
   /**
-   * @param machineClock gives the time at which event ids were generated, which nodes of earlier releases need. The store's own clock is unsuitable, because an application may freeze it
+   * @param machineClock gives the time at which event ids were generated, which nodes of earlier
+   *     releases need. The store's own clock is unsuitable, because an application may freeze it
    */
   public ShardedStreams(StreamHost host, EventStoreSettings settings, InstantSource machineClock) {
     this.host = host;
@@ -134,7 +140,8 @@ public final class ShardedStreams implements Streams {
   }
 
   /**
-   * Waits while the node is still creating tables, and never fails. The call's timeout allows three attempts, but a transaction needs only one, so it may wait here for the time of two.
+   * Waits while the node is still creating tables, and never fails. The call's timeout allows three
+   * attempts, but a transaction needs only one, so it may wait here for the time of two.
    */
   private CompletionStage<Void> awaitTables() {
     Duration twoThirds = attemptTimeout.multipliedBy(2);
@@ -144,13 +151,12 @@ public final class ShardedStreams implements Streams {
             .handle((tables, failure) -> null);
   }
 
-  /**
-   * A participant of a transaction that has prepared, and the route by which it was reached.
-   */
+  /** A participant of a transaction that has prepared, and the route by which it was reached. */
   private record RoutedStream(String streamId, Route route) {}
 
   /**
-   * Sends the requests of one two-phase commit, which {@link StreamTransaction} coordinates: prepare each participating stream, store the decision, and tell the participants.
+   * Sends the requests of one two-phase commit, which {@link StreamTransaction} coordinates:
+   * prepare each participating stream, store the decision, and tell the participants.
    */
   private final class TransactionAccess implements StreamTransaction.Access {
     private final OptionalLong idsMadeAt;
@@ -184,8 +190,7 @@ public final class ShardedStreams implements Streams {
                   AttemptReply.Reserved.class,
                   reserved -> onReserved.run());
       Duration probeTimeout = transaction.isPresent() ? probeTimeout() : null;
-      holdsStream =
-          transaction.isPresent(); // Later participants are asked while this one is held.
+      holdsStream = transaction.isPresent(); // Later participants are asked while this one is held.
       RoutedStream target = new RoutedStream(part.streamId(), failover.routeOf(part.streamId()));
       CompletableFuture<StreamReply.ToPrepare> answer =
           requests.attempt(
@@ -217,7 +222,9 @@ public final class ShardedStreams implements Streams {
     /**
      * How long the next participant's shard may be unresponsive; null for no limit.
      *
-     * <p>A prepared stream blocks the hand-off of its shard to another node, and the next participant may be waiting for that very hand-off. The limit breaks this deadlock. It grows with the time spent so far, to allow for a slow node.
+     * <p>A prepared stream blocks the hand-off of its shard to another node, and the next
+     * participant may be waiting for that very hand-off. The limit breaks this deadlock. It grows
+     * with the time spent so far, to allow for a slow node.
      */
     private @Nullable Duration probeTimeout() {
       return holdsStream ? BASE_PROBE_TIMEOUT.plusNanos(System.nanoTime() - beganNanos) : null;
@@ -251,7 +258,10 @@ public final class ShardedStreams implements Streams {
     }
 
     /**
-     * Stores the decision. A commit becomes an abort if the caller has already timed out: it may since have read a stream without the events, so they must not appear later. A timeout after this check is harmless. All participants have stored their events by then, so a linearizable read waits for the decision, or makes it.
+     * Stores the decision. A commit becomes an abort if the caller has already timed out: it may
+     * since have read a stream without the events, so they must not appear later. A timeout after
+     * this check is harmless. All participants have stored their events by then, so a linearizable
+     * read waits for the decision, or makes it.
      */
     @Override
     public CompletionStage<Boolean> decide(UUID transaction, boolean commit) {
@@ -344,9 +354,7 @@ public final class ShardedStreams implements Streams {
             });
   }
 
-  /**
-   * Takes or releases the advisory lock. Returns the stream's version, or 0 without an answer.
-   */
+  /** Takes or releases the advisory lock. Returns the stream's version, or 0 without an answer. */
   @Override
   public CompletionStage<Long> lock(String streamId, long owner, boolean wanted, Duration timeout) {
     return requests
@@ -451,9 +459,7 @@ public final class ShardedStreams implements Streams {
     return CassandraStorage.of(system, settings.store()).contact();
   }
 
-  /**
-   * Completes if this node may host streams: it has passed its checks, and reaches Cassandra.
-   */
+  /** Completes if this node may host streams: it has passed its checks, and reaches Cassandra. */
   static CompletionStage<Void> mayHost(ActorSystem<?> system, EventStoreSettings settings) {
     CassandraStorage storage = CassandraStorage.of(system, settings.store());
     return storage

@@ -18,13 +18,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The reads of stored events that a stream's actor needs. The actor keeps no events in memory, and must not block, so all of them are asynchronous:
+ * The reads of stored events that a stream's actor needs. The actor keeps no events in memory, and
+ * must not block, so all of them are asynchronous:
+ *
  * <ul>
- * <li>{@link #read} and {@link #compare} answer the caller themselves, while the actor goes on;
- * <li>{@link #readRecent}, {@link #search} and {@link #expired} return facts for the actor's next decision.
+ *   <li>{@link #read} and {@link #compare} answer the caller themselves, while the actor goes on;
+ *   <li>{@link #readRecent}, {@link #search} and {@link #expired} return facts for the actor's next
+ *       decision.
  * </ul>
  *
- * <p>Each read ends at a version that the actor has acknowledged, so no takeover can remove its events. A concurrent deletion can, however.
+ * <p>Each read ends at a version that the actor has acknowledged, so no takeover can remove its
+ * events. A concurrent deletion can, however.
  */
 final class StoredEvents {
   /** Commands wait while the actor searches for expired events, so one search ends here. */
@@ -186,9 +190,7 @@ final class StoredEvents {
     static final Expired NONE = new Expired(0, /* more= */ false);
   }
 
-  /**
-   * Finds the oldest expired events, up to a limit. The next call finds more.
-   */
+  /** Finds the oldest expired events, up to a limit. The next call finds more. */
   CompletionStage<Expired> expired(StreamReply.Info info) {
     long oldest = KeptEvents.oldestMillis(info.metadata(), environment.clock().instant());
     long last = Math.min(info.version(), info.deletedTo() + MAX_SKIPPED);
@@ -201,9 +203,7 @@ final class StoredEvents {
         .thenCompose(next -> expiredFrom(next, info.version(), oldest));
   }
 
-  /**
-   * Reads one more page. All events before {@code from} are expired or deleted.
-   */
+  /** Reads one more page. All events before {@code from} are expired or deleted. */
   private CompletionStage<Expired> expiredFrom(long from, long to, long oldest) {
     var kept = StreamReader.Range.of(from, to, /* reverse= */ false);
     long maxBytes = environment.settings().readBytes().page();

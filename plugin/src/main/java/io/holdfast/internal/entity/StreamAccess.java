@@ -31,18 +31,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks whether this node can send requests to streams: not yet while it joins its cluster, and no longer once it has shut down. Thread-safe.
+ * Tracks whether this node can send requests to streams: not yet while it joins its cluster, and no
+ * longer once it has shut down. Thread-safe.
  *
- * <p>Cluster Sharding buffers messages until the node has joined and the shard coordinator answers, and drops them if the node leaves. Their senders would never learn the outcome. So requests wait for this class instead, and can be refused with the certainty that they were not sent.
+ * <p>Cluster Sharding buffers messages until the node has joined and the shard coordinator answers,
+ * and drops them if the node leaves. Their senders would never learn the outcome. So requests wait
+ * for this class instead, and can be refused with the certainty that they were not sent.
  *
- * <p>During a shutdown, the node still reaches streams through another host until its own calls have ceased. When the actor system terminates, this class fails the replies that are still awaited.
+ * <p>During a shutdown, the node still reaches streams through another host until its own calls
+ * have ceased. When the actor system terminates, this class fails the replies that are still
+ * awaited.
  */
 final class StreamAccess {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /**
-   * Calls count as ceased after this pause. A shorter one may occur within one command.
-   */
+  /** Calls count as ceased after this pause. A shorter one may occur within one command. */
   private static final Duration QUIET = Duration.ofMillis(500);
 
   private static final long MAX_SHUTDOWN_WAIT_NANOS = Duration.ofSeconds(3).toNanos();
@@ -85,9 +88,7 @@ final class StreamAccess {
     this.settings = settings;
   }
 
-  /**
-   * Creates the access. It opens when the shard region knows a host, and ends in the shutdown.
-   */
+  /** Creates the access. It opens when the shard region knows a host, and ends in the shutdown. */
   static StreamAccess to(
       ActorRef region,
       Handoffs handoffs,
@@ -132,9 +133,7 @@ final class StreamAccess {
         || status == MemberStatus.exiting();
   }
 
-  /**
-   * Starts refusing requests if joining the cluster, or then finding a host, has timed out.
-   */
+  /** Starts refusing requests if joining the cluster, or then finding a host, has timed out. */
   private void refuseIfOverdue(long beganNanos, long joinedNanos) {
     if (!hasJoined() && hasTimedOut(beganNanos)) {
       isJoinOverdue = true;
@@ -225,9 +224,7 @@ final class StreamAccess {
     return state == State.ENDED || systemEnd.hasCome();
   }
 
-  /**
-   * Completes when requests need not wait any more: they are either sent or refused.
-   */
+  /** Completes when requests need not wait any more: they are either sent or refused. */
   CompletableFuture<Void> whenOpenOrRefused() {
     if (isJoinOverdue && hasJoined()) {
       waitAgain();
@@ -248,25 +245,19 @@ final class StreamAccess {
     return reason;
   }
 
-  /**
-   * Fails the answer if the actor system terminates, because its timeout would then never fire.
-   */
+  /** Fails the answer if the actor system terminates, because its timeout would then never fire. */
   <T> CompletableFuture<T> untilEnd(CompletableFuture<T> answer) {
     return systemEnd.guard(answer);
   }
 
-  /**
-   * Runs the action when the actor system terminates, with the failure of {@link #untilEnd}.
-   */
+  /** Runs the action when the actor system terminates, with the failure of {@link #untilEnd}. */
   void onSystemEnd(Consumer<Throwable> action) {
     var unused =
         untilEnd(new CompletableFuture<Void>())
             .whenComplete((never, failure) -> action.accept(failure));
   }
 
-  /**
-   * Polls the local shard region until it knows a host of streams, and notices when it stops.
-   */
+  /** Polls the local shard region until it knows a host of streams, and notices when it stops. */
   private final class RegionWatch extends AbstractBehavior<Object> {
     private final TimerScheduler<Object> timers;
     private final ActorRef region;

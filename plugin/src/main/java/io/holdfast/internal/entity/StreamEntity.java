@@ -17,15 +17,15 @@ import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.entity.PendingQueries.Query;
 import io.holdfast.internal.entity.StoredEvents.Expired;
 import io.holdfast.internal.entity.StoredEvents.KnownId;
+import io.holdfast.internal.entity.StreamPhase.AwaitingPredecessor;
 import io.holdfast.internal.entity.StreamPhase.Busy;
 import io.holdfast.internal.entity.StreamPhase.Claiming;
 import io.holdfast.internal.entity.StreamPhase.CutOff;
-import io.holdfast.internal.entity.StreamPhase.AwaitingPredecessor;
-import io.holdfast.internal.entity.StreamPhase.ReadingState;
+import io.holdfast.internal.entity.StreamPhase.Observing;
 import io.holdfast.internal.entity.StreamPhase.Owning;
 import io.holdfast.internal.entity.StreamPhase.Reading;
+import io.holdfast.internal.entity.StreamPhase.ReadingState;
 import io.holdfast.internal.entity.StreamPhase.Unloaded;
-import io.holdfast.internal.entity.StreamPhase.Observing;
 import io.holdfast.internal.entity.StreamPhase.Writing;
 import io.holdfast.internal.errors.StreamTakenException;
 import io.holdfast.internal.failover.LocalStreams;
@@ -54,17 +54,31 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor of one stream. It serializes all writes to the stream, checks their expected versions, and answers queries for the current version. {@link StreamState} has the rules for single commands, and {@link StreamPhase} lists the actor's states.
+ * The actor of one stream. It serializes all writes to the stream, checks their expected versions,
+ * and answers queries for the current version. {@link StreamState} has the rules for single
+ * commands, and {@link StreamPhase} lists the actor's states.
  *
- * <p><b>Loading.</b> The actor replays no events. It gets the version and the stream's properties from the journal, and reads the ids of recent events only when an append needs them to detect duplicates. Queries alone leave the stream with the node that owns it. The first command <em>claims</em> it, which makes this node the owner.
+ * <p><b>Loading.</b> The actor replays no events. It gets the version and the stream's properties
+ * from the journal, and reads the ids of recent events only when an append needs them to detect
+ * duplicates. Queries alone leave the stream with the node that owns it. The first command
+ * <em>claims</em> it, which makes this node the owner.
  *
- * <p><b>Writing.</b> At most one request to the journal is in flight. Commands that arrive meanwhile wait in a bounded queue, and waiting appends share the next write. Before a command is executed, {@link Admission} checks that it is not a delayed attempt that a retry has replaced. No reply is based on a write that has not been acknowledged.
+ * <p><b>Writing.</b> At most one request to the journal is in flight. Commands that arrive
+ * meanwhile wait in a bounded queue, and waiting appends share the next write. Before a command is
+ * executed, {@link Admission} checks that it is not a delayed attempt that a retry has replaced. No
+ * reply is based on a write that has not been acknowledged.
  *
- * <p><b>Transactions.</b> A write in a transaction lasts until the commit or abort. Meanwhile appends, changes and linearizable queries wait, and the actor does not stop.
+ * <p><b>Transactions.</b> A write in a transaction lasts until the commit or abort. Meanwhile
+ * appends, changes and linearizable queries wait, and the actor does not stop.
  *
- * <p><b>Takeovers.</b> Another node may take the stream over without this actor noticing. So a linearizable query or a conflict is answered only after a journal request has succeeded that began after it arrived: a write, a recovery, or else a plain check of the ownership. Queries with the consistency {@code OWNER} are answered immediately.
+ * <p><b>Takeovers.</b> Another node may take the stream over without this actor noticing. So a
+ * linearizable query or a conflict is answered only after a journal request has succeeded that
+ * began after it arrived: a write, a recovery, or else a plain check of the ownership. Queries with
+ * the consistency {@code OWNER} are answered immediately.
  *
- * <p><b>Failures.</b> After a failed request, only the journal knows the version. The next command starts a recovery. If that fails, the waiting commands are refused. If the request failed because of a takeover, those of its commands that had no effect are queued again.
+ * <p><b>Failures.</b> After a failed request, only the journal knows the version. The next command
+ * starts a recovery. If that fails, the waiting commands are refused. If the request failed because
+ * of a takeover, those of its commands that had no effect are queued again.
  */
 final class StreamEntity extends AbstractBehavior<Object> {
   /**
@@ -92,9 +106,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private static final Duration CUT_OFF_POLL = Duration.ofMillis(100);
 
-  /**
-   * A timer message: check whether this node is in contact with the cluster again.
-   */
+  /** A timer message: check whether this node is in contact with the cluster again. */
   private enum CheckContact implements NoSerializationVerificationNeeded {
     INSTANCE
   }
@@ -200,7 +212,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
       }
       return onCommand(attempt.command(), attempt);
     } else if (message instanceof OwnerAnswer answer) {
-      return journal.isEndedBy(answer) ? enter(afterAnswer(answer)) : this; // Ignores stale answers.
+      return journal.isEndedBy(answer)
+          ? enter(afterAnswer(answer))
+          : this; // Ignores stale answers.
     } else if (message instanceof StreamCommand.EndTransaction decision) {
       return onEndTransaction(decision);
     } else if (message instanceof SizedQuery query) {
@@ -224,7 +238,10 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (message instanceof SearchEnded searched) {
       return onSearchEnded(searched);
     } else if (message instanceof StreamCommand.Stop) {
-      stopping = true; // Accepted commands are still written, and the shard delivers no new ones. But if Cassandra is unreachable, stop at once: each command would delay the shard's move until its timeout.
+      stopping =
+          true; // Accepted commands are still written, and the shard delivers no new ones. But if
+      // Cassandra is unreachable, stop at once: each command would delay the shard's move
+      // until its timeout.
       return phase instanceof Busy && environment.contact().isLost()
           ? Behaviors.stopped()
           : proceed();
@@ -266,9 +283,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return lock;
   }
 
-  /**
-   * Postpones retention, because a retry must be able to find the events of earlier attempts.
-   */
+  /** Postpones retention, because a retry must be able to find the events of earlier attempts. */
   private void keepEventsForRetries() {
     retention.postpone(environment.settings().appendTryTimeout());
   }
@@ -288,9 +303,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return proceed();
   }
 
-  /**
-   * A commit or abort bypasses the queue, because the write in flight is waiting for it.
-   */
+  /** A commit or abort bypasses the queue, because the write in flight is waiting for it. */
   private Behavior<Object> onEndTransaction(StreamCommand.EndTransaction decision) {
     if (phase instanceof Writing writing
         && writing.request() instanceof AppendGroup group
@@ -317,9 +330,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return enter(phase);
   }
 
-  /**
-   * Enters a phase, and then processes waiting work until the actor must wait for something.
-   */
+  /** Enters a phase, and then processes waiting work until the actor must wait for something. */
   private Behavior<Object> enter(StreamPhase reached) {
     phase = reached;
     if ((phase instanceof Owning || phase instanceof Observing) && isRetentionDue()) {
@@ -341,9 +352,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return !pending.isEmpty() || !queries.isEmpty();
   }
 
-  /**
-   * Whether to delete old events now. A long search for them alternates with waiting commands.
-   */
+  /** Whether to delete old events now. A long search for them alternates with waiting commands. */
   private boolean isRetentionDue() {
     return !stopping
         && retention.isDue(acknowledged, environment.clock().instant())
@@ -368,14 +377,14 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return new CutOff(); // The node may only be waking from a pause, so commands wait.
   }
 
-  /**
-   * Starts the next request of an idle actor that owns its stream.
-   */
+  /** Starts the next request of an idle actor that owns its stream. */
   private StreamPhase serve(boolean hasJustConfirmed) {
     assert stream.info().equals(acknowledged)
         : TRUE_ANSWERS.violated("commands are decided on the acknowledged state", streamId);
     PendingCommands.Pending first = pending.peek();
-    if (first instanceof PendingChange change && change.needsConfirmedTicket() && !hasJustConfirmed) {
+    if (first instanceof PendingChange change
+        && change.needsConfirmedTicket()
+        && !hasJustConfirmed) {
       return checkOwnership(); // A change has no id, so its retry relies on a confirmed version.
     }
     Admission.Verdict verdict = first == null ? Admission.Verdict.DECIDE : admit(first);
@@ -395,9 +404,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return sendGroupOrRead();
   }
 
-  /**
-   * Checks that this node still owns the stream, by sending a write without events.
-   */
+  /** Checks that this node still owns the stream, by sending a write without events. */
   private Writing checkOwnership() {
     return new Writing(send(takeGroup(append -> false)).request(), /* isOwnershipCheck= */ true);
   }
@@ -432,7 +439,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   /**
-   * Sends the next group of appends, or an empty group if only queries wait. If the first append depends on stored events, starts reading those instead.
+   * Sends the next group of appends, or an empty group if only queries wait. If the first append
+   * depends on stored events, starts reading those instead.
    */
   private StreamPhase sendGroupOrRead() {
     AppendGroup group = takeGroup(append -> admit(append) == Admission.Verdict.DECIDE);
@@ -447,7 +455,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   /**
-   * Searches storage for an event that violates the first append's condition. This may take long, so other commands overtake the append. Further appends that need a search wait for this one, whose result may be enough for them.
+   * Searches storage for an event that violates the first append's condition. This may take long,
+   * so other commands overtake the append. Further appends that need a search wait for this one,
+   * whose result may be enough for them.
    */
   private void search(ConflictSearch search) {
     boolean isFirst = !pending.isDeferring();
@@ -517,9 +527,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return phase;
   }
 
-  /**
-   * Starts to delete the events beyond the stream's {@code maxCount} or {@code maxAge}.
-   */
+  /** Starts to delete the events beyond the stream's {@code maxCount} or {@code maxAge}. */
   private StreamPhase startRetention() {
     retention.searchBegins(environment.clock().instant());
     return acknowledged.metadata().maxAge().isEmpty()

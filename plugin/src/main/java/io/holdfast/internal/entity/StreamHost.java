@@ -6,9 +6,9 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.internal.async.Clocks;
-import io.holdfast.internal.failover.FailedOverMembers;
-import io.holdfast.internal.attempt.UnresolvedTerms;
 import io.holdfast.internal.attempt.InheritedTerms;
+import io.holdfast.internal.attempt.UnresolvedTerms;
+import io.holdfast.internal.failover.FailedOverMembers;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.failover.Handoffs;
 import io.holdfast.internal.fitness.Agreement;
@@ -153,7 +153,8 @@ public final class StreamHost {
 
   /** The objects that the actors of all streams on this node share. */
   private StreamEntity.Environment environment(ActorRef journal, StreamReader reader) {
-    InheritedTerms termsOfEvictedActors = new InheritedTerms(settings.appendTimeout(), System::nanoTime);
+    InheritedTerms termsOfEvictedActors =
+        new InheritedTerms(settings.appendTimeout(), System::nanoTime);
     CallQueue journalRequests = newQueue();
     return new StreamEntity.Environment(
         settings,

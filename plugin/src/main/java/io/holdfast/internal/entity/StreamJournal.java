@@ -24,11 +24,16 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.pattern.CircuitBreakerOpenException;
 
 /**
- * Sends the requests of one stream's actor to the journal, one at a time, and recognizes their answers. The journal's sequence numbers are the stream's versions.
+ * Sends the requests of one stream's actor to the journal, one at a time, and recognizes their
+ * answers. The journal's sequence numbers are the stream's versions.
  *
- * <p>The actor talks to the journal directly, because Pekko's {@code EventSourcedBehavior} lacks three things that it needs. It accepts commands while a write is in flight, so that they can share the next write. It recovers without replaying events. And it learns why a write failed without being stopped.
+ * <p>The actor talks to the journal directly, because Pekko's {@code EventSourcedBehavior} lacks
+ * three things that it needs. It accepts commands while a write is in flight, so that they can
+ * share the next write. It recovers without replaying events. And it learns why a write failed
+ * without being stopped.
  *
- * <p>All streams of a node share a limited number of slots for journal requests, called turns here. This bounds the node's load, however many other nodes send to it.
+ * <p>All streams of a node share a limited number of slots for journal requests, called turns here.
+ * This bounds the node's load, however many other nodes send to it.
  */
 final class StreamJournal {
   private final StreamEntity.Environment environment;
@@ -62,9 +67,7 @@ final class StreamJournal {
     send(new OwnerRequest.Change(streamId, begin(), effect.deleteTo(), properties, self), 0);
   }
 
-  /**
-   * Checks that this node still owns the stream, at some moment after this call.
-   */
+  /** Checks that this node still owns the stream, at some moment after this call. */
   void confirm() {
     send(new OwnerRequest.Confirm(streamId, begin(), self), /* bytes= */ 0);
   }
@@ -75,7 +78,9 @@ final class StreamJournal {
   }
 
   /**
-   * Reserves the stream for a transaction until the commit or abort. With events, it writes them after {@code version}, and succeeds only after a commit. Without events, it only keeps the stream unchanged, and succeeds after an abort, too.
+   * Reserves the stream for a transaction until the commit or abort. With events, it writes them
+   * after {@code version}, and succeeds only after a commit. Without events, it only keeps the
+   * stream unchanged, and succeeds after an abort, too.
    */
   void takePart(
       long version, List<RecordedEvent> events, Participant participant, Duration decisionTimeout) {

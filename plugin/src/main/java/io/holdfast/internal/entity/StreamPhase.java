@@ -6,20 +6,25 @@ import java.util.concurrent.CompletionStage;
 /**
  * The states of a stream's actor, {@link StreamEntity}.
  *
- * <p>Only the node that owns a stream may write to it, but any node can read its version. So the actor has two ways to load a stream. For a query, it only reads the state, and leaves the stream with its current owner if it can. For a command, it <em>claims</em> the stream, which makes this node the owner.
+ * <p>Only the node that owns a stream may write to it, but any node can read its version. So the
+ * actor has two ways to load a stream. For a query, it only reads the state, and leaves the stream
+ * with its current owner if it can. For a command, it <em>claims</em> the stream, which makes this
+ * node the owner.
+ *
  * <ul>
- * <li>Start: {@link Unloaded}, perhaps after {@link AwaitingPredecessor}.
- * <li>Queries: {@code Unloaded} → {@link ReadingState} ⇄ {@link Observing}.
- * <li>Commands: {@code Unloaded} or {@code Observing} → {@link Claiming} → {@link Owning} ⇄ {@link Writing}.
- * <li>Network partitions: {@code Unloaded} ⇄ {@link CutOff}.
+ *   <li>Start: {@link Unloaded}, perhaps after {@link AwaitingPredecessor}.
+ *   <li>Queries: {@code Unloaded} → {@link ReadingState} ⇄ {@link Observing}.
+ *   <li>Commands: {@code Unloaded} or {@code Observing} → {@link Claiming} → {@link Owning} ⇄
+ *       {@link Writing}.
+ *   <li>Network partitions: {@code Unloaded} ⇄ {@link CutOff}.
  * </ul>
  *
- * <p>{@code ReadingState} also leads to {@code Owning} if the journal had to recover the stream. {@link Reading} returns to the state in which it began. A failed request leads to {@code Unloaded}.
+ * <p>{@code ReadingState} also leads to {@code Owning} if the journal had to recover the stream.
+ * {@link Reading} returns to the state in which it began. A failed request leads to {@code
+ * Unloaded}.
  */
 sealed interface StreamPhase {
-  /**
-   * Whether the actor knows a version, with which it can answer non-linearizable queries.
-   */
+  /** Whether the actor knows a version, with which it can answer non-linearizable queries. */
   default boolean knowsStream() {
     return false;
   }
@@ -45,25 +50,19 @@ sealed interface StreamPhase {
   /** Only the journal knows the stream's version. */
   record Unloaded(boolean isTaken) implements StreamPhase {}
 
-  /**
-   * Another node has taken the stream, and this node waits for contact with the cluster.
-   */
+  /** Another node has taken the stream, and this node waits for contact with the cluster. */
   record CutOff() implements StreamPhase {}
 
   /** The journal reads the stream's state for queries. */
   record ReadingState(boolean knowsStream, boolean isTaken) implements Busy {}
 
-  /**
-   * Idle without ownership. Each linearizable query needs another read of the state.
-   */
+  /** Idle without ownership. Each linearizable query needs another read of the state. */
   record Observing() implements Loaded {}
 
   /** The journal takes the stream over. */
   record Claiming(boolean knowsStream, boolean isTaken) implements Busy {}
 
-  /**
-   * Idle as the owner. {@code hasJustConfirmed} if the last request only checked the ownership.
-   */
+  /** Idle as the owner. {@code hasJustConfirmed} if the last request only checked the ownership. */
   record Owning(boolean hasJustConfirmed) implements Loaded {}
 
   /** A write or change is in flight, or a check that this node still owns the stream. */
@@ -71,7 +70,9 @@ sealed interface StreamPhase {
 
   /**
    * The actor reads the ids of recent events, or looks for expired events.
-   * @param events the pending result, which distinguishes this read from earlier ones that timed out
+   *
+   * @param events the pending result, which distinguishes this read from earlier ones that timed
+   *     out
    * @param before the state to return to
    */
   record Reading(CompletionStage<?> events, StreamPhase before) implements Busy, Loaded {}

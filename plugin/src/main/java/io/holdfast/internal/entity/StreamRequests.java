@@ -15,10 +15,10 @@ import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.AttemptSender;
 import io.holdfast.internal.attempt.AttemptSender.UsableTickets;
 import io.holdfast.internal.attempt.Call;
-import io.holdfast.internal.attempt.UnresolvedTerms;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.attempt.UnansweredAttempts;
+import io.holdfast.internal.attempt.UnresolvedTerms;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.failover.Handoffs;
 import io.holdfast.internal.failover.OpenRequests.Request;
@@ -49,20 +49,29 @@ import scala.concurrent.Future;
 import scala.util.Try;
 
 /**
- * Sends this node's requests to the actors of streams, and delivers their replies. A request goes through Cluster Sharding or, while the stream's node is unreachable, to a stand-in actor on another node. A stage fails if no reply came, or as soon as the stream is known to have moved. Thread-safe.
+ * Sends this node's requests to the actors of streams, and delivers their replies. A request goes
+ * through Cluster Sharding or, while the stream's node is unreachable, to a stand-in actor on
+ * another node. A stage fails if no reply came, or as soon as the stream is known to have moved.
+ * Thread-safe.
  *
- * <p>Writes go through {@link #attempt}. Each carries a {@link Ticket}, a token that the stream can invalidate. {@link AttemptSender} obtains the tickets, and keeps each stream's attempts in order.
+ * <p>Writes go through {@link #attempt}. Each carries a {@link Ticket}, a token that the stream can
+ * invalidate. {@link AttemptSender} obtains the tickets, and keeps each stream's attempts in order.
  *
- * <p>A write that timed out may still be stored later. If a read missed its event meanwhile, the application might append that event again. So before a linearizable {@link #query}, this class invalidates the tickets of such writes, with {@link #resolveUnknownWrites}.
+ * <p>A write that timed out may still be stored later. If a read missed its event meanwhile, the
+ * application might append that event again. So before a linearizable {@link #query}, this class
+ * invalidates the tickets of such writes, with {@link #resolveUnknownWrites}.
  */
 final class StreamRequests {
   /**
    * The options for one attempt of a write.
+   *
    * @param events the number of events that it appends
-   * @param writes whether it can change the stream by itself; false for a transaction's prepare request, which needs a commit
+   * @param writes whether it can change the stream by itself; false for a transaction's prepare
+   *     request, which needs a commit
    * @param ticket which tickets it may use
    * @param onUncertain gets the attempt's ticket if the attempt may have taken effect, or still may
-   * @param probeTimeout the attempt fails if its shard answers no probe for this long; null for no limit
+   * @param probeTimeout the attempt fails if its shard answers no probe for this long; null for no
+   *     limit
    * @param late gets a reply that arrives after the attempt was abandoned
    * @param reservedTo see {@link Attempt}
    */
@@ -75,7 +84,8 @@ final class StreamRequests {
       @Nullable Duration probeTimeout,
       Consumer<Object> late,
       @Nullable ActorRef<AttemptReply.Reserved> reservedTo) {
-    Write(Call call, int events, boolean writes, UsableTickets ticket, Consumer<Ticket> onUncertain) {
+    Write(
+        Call call, int events, boolean writes, UsableTickets ticket, Consumer<Ticket> onUncertain) {
       this(
           call,
           events,
@@ -104,9 +114,7 @@ final class StreamRequests {
   private final Scheduler scheduler;
   private final Clocks clocks;
 
-  /**
-   * Limits the concurrent background calls of {@link #resolveUnknownWrites}.
-   */
+  /** Limits the concurrent background calls of {@link #resolveUnknownWrites}. */
   private final Semaphore endings = new Semaphore(32);
 
   StreamRequests(
@@ -130,9 +138,7 @@ final class StreamRequests {
     this.clocks = clocks;
   }
 
-  /**
-   * Asks a stream for its state. A linearizable query first resolves writes of unknown outcome.
-   */
+  /** Asks a stream for its state. A linearizable query first resolves writes of unknown outcome. */
   CompletableFuture<SizedQuery.Answer> query(
       String streamId,
       ReadConsistency consistency,
@@ -174,9 +180,7 @@ final class StreamRequests {
                     : SizedQuery.Answer.of((StreamReply.ToGetInfo) reply));
   }
 
-  /**
-   * Sends a message that stores nothing, and so needs no ticket.
-   */
+  /** Sends a message that stores nothing, and so needs no ticket. */
   CompletableFuture<Object> askOnce(
       String streamId, Function<ActorRef<Object>, Object> message, Duration timeout) {
     return whenReachable(
@@ -190,7 +194,9 @@ final class StreamRequests {
   }
 
   /**
-   * Creates a temporary actor that runs an action for one message, if that arrives in time. Pekko creates such actors only for an ask, so this sends an ask to {@code nobody} and keeps its reply address. Returns null if the actor system has terminated.
+   * Creates a temporary actor that runs an action for one message, if that arrives in time. Pekko
+   * creates such actors only for an ask, so this sends an ask to {@code nobody} and keeps its reply
+   * address. Returns null if the actor system has terminated.
    */
   <T> @Nullable ActorRef<T> listener(
       String streamId,
@@ -220,9 +226,7 @@ final class StreamRequests {
     listener.<Object>unsafeUpcast().tell(Dismissed.INSTANCE);
   }
 
-  /**
-   * Asks a stream's actor directly, without a ticket. An earlier reply on this route named it.
-   */
+  /** Asks a stream's actor directly, without a ticket. An earlier reply on this route named it. */
   <R extends StreamReply> CompletableFuture<R> tell(
       String streamId,
       Route route,
@@ -308,9 +312,7 @@ final class StreamRequests {
     }
   }
 
-  /**
-   * The caller has timed out. An attempt that was sent continues; an unsent one is dropped.
-   */
+  /** The caller has timed out. An attempt that was sent continues; an unsent one is dropped. */
   private static void onCallEnd(Request request, AttemptSender.Entry entry) {
     entry.setOverdue(); // If it was sent, it holds up the stream's later attempts.
     if (!entry.wasSent()) {
@@ -319,27 +321,33 @@ final class StreamRequests {
   }
 
   /**
-   * Makes sure that none of this node's unanswered writes to the stream can take effect later. It sends an empty append, which invalidates their tickets as any attempt does. The append declares its ids as newly generated, so that the stream loads no ids to look for duplicates.
+   * Makes sure that none of this node's unanswered writes to the stream can take effect later. It
+   * sends an empty append, which invalidates their tickets as any attempt does. The append declares
+   * its ids as newly generated, so that the stream loads no ids to look for duplicates.
    */
-  private CompletableFuture<StreamReply.ToAppend> resolveUnknownWrites(String streamId, Duration timeout) {
+  private CompletableFuture<StreamReply.ToAppend> resolveUnknownWrites(
+      String streamId, Duration timeout) {
     return attempt(
         streamId,
         StreamReply.ToAppend.class,
         replyTo ->
             new StreamCommand.AppendBatch(
                 List.of(), ExpectedVersion.any(), /* idsDrawnAt= */ OptionalLong.of(0), replyTo),
-        new Write(new Call(), /* events= */ 0, /* writes= */ false, UsableTickets.ANY, ticket -> {}),
+        new Write(
+            new Call(), /* events= */ 0, /* writes= */ false, UsableTickets.ANY, ticket -> {}),
         timeout);
   }
 
   /**
-   * The node can remember only so many writes of unknown outcome. When it has many, this resolves those of one stream in the background. At the limit, it returns the reason to refuse the write.
+   * The node can remember only so many writes of unknown outcome. When it has many, this resolves
+   * those of one stream in the background. At the limit, it returns the reason to refuse the write.
    */
   private Optional<String> makeRoom(String streamId, Duration timeout) {
     Optional<String> streamToEnd = unresolved.streamToResolve(streamId);
     if (streamToEnd.isPresent() && endings.tryAcquire()) {
       var unused =
-          resolveUnknownWrites(streamToEnd.get(), timeout).whenComplete((reply, failure) -> endings.release());
+          resolveUnknownWrites(streamToEnd.get(), timeout)
+              .whenComplete((reply, failure) -> endings.release());
     }
     return unresolved.refusal(streamId);
   }
@@ -364,7 +372,8 @@ final class StreamRequests {
   }
 
   /**
-   * Sends once this node has joined its cluster and may use the store. Otherwise answers "unavailable".
+   * Sends once this node has joined its cluster and may use the store. Otherwise answers
+   * "unavailable".
    */
   private <R> CompletableFuture<R> whenReachable(
       Class<R> type, Duration timeout, Supplier<CompletableFuture<R>> send) {
@@ -410,9 +419,7 @@ final class StreamRequests {
     return completedFuture(type.cast(new StreamReply.Unavailable(reason)));
   }
 
-  /**
-   * Asks through Cluster Sharding, or asks a stand-in. {@link Handoffs} notices moving shards.
-   */
+  /** Asks through Cluster Sharding, or asks a stand-in. {@link Handoffs} notices moving shards. */
   private Future<Object> askOnRoute(
       Request request,
       Function<ActorRef<Object>, Object> message,
@@ -438,9 +445,7 @@ final class StreamRequests {
         .<Object>ask(message::apply, Timeout.create(timeout), scheduler);
   }
 
-  /**
-   * Starts an ask. Replies are delivered in order per stream, and never on the caller's thread.
-   */
+  /** Starts an ask. Replies are delivered in order per stream, and never on the caller's thread. */
   private void send(Request request, Supplier<Future<Object>> question, Consumer<Object> onReply) {
     Future<Object> asked;
     try {

@@ -12,9 +12,14 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory state of one stream, and the rules that decide on a command: whether an append is stored, is a duplicate, or is refused, and what a deletion or other change does. It depends on no actor, storage or clock, so the real store and the one in memory behave alike. Not thread-safe.
+ * The in-memory state of one stream, and the rules that decide on a command: whether an append is
+ * stored, is a duplicate, or is refused, and what a deletion or other change does. It depends on no
+ * actor, storage or clock, so the real store and the one in memory behave alike. Not thread-safe.
  *
- * <p>Event ids serve as idempotency keys, and {@link RecentIds} has the latest ones. An {@link EventIndex} of types and tags checks conditions of the form "no event matches this query". Each is created when an append first needs it. If memory is not enough for a decision, the result ({@link Compare} or {@link Search}) tells the caller what to read.
+ * <p>Event ids serve as idempotency keys, and {@link RecentIds} has the latest ones. An {@link
+ * EventIndex} of types and tags checks conditions of the form "no event matches this query". Each
+ * is created when an append first needs it. If memory is not enough for a decision, the result
+ * ({@link Compare} or {@link Search}) tells the caller what to read.
  */
 public final class StreamState {
   public sealed interface Decision {}
@@ -26,8 +31,11 @@ public final class StreamState {
   public record Refuse(StreamReply.ToAppend reply) implements Decision {}
 
   /**
-   * The append may be a duplicate. The caller must read the stored events, and compare them with {@link Duplicates#answer}.
-   * @param fromVersion where to start reading: the first undeleted version that the append's events would have. Read as many events as the append has, or up to the stream's end
+   * The append may be a duplicate. The caller must read the stored events, and compare them with
+   * {@link Duplicates#answer}.
+   *
+   * @param fromVersion where to start reading: the first undeleted version that the append's events
+   *     would have. Read as many events as the append has, or up to the stream's end
    * @param otherwise the reply if none of its events is stored there
    */
   public record Compare(long fromVersion, StreamReply.ToAppend otherwise) implements Decision {}
@@ -125,16 +133,12 @@ public final class StreamState {
     }
   }
 
-  /**
-   * Whether the recent ids must be loaded first, because only they can reveal a duplicate.
-   */
+  /** Whether the recent ids must be loaded first, because only they can reveal a duplicate. */
   boolean needsRecentIds(ExpectedVersion expected, boolean freshIds) {
     return recentIds == null && !freshIds && !isOfActor && exists() && isAsExpected(expected);
   }
 
-  /**
-   * Whether the expected version is met. {@link #decideCondition} checks queries later.
-   */
+  /** Whether the expected version is met. {@link #decideCondition} checks queries later. */
   private boolean isAsExpected(ExpectedVersion expected) {
     if (expected instanceof ExpectedVersion.Exactly exactly) {
       return exactly.version() == version && hasFirstVersion(exactly.firstVersion());
@@ -158,7 +162,9 @@ public final class StreamState {
 
   /**
    * Decides an append at the stream's current version.
-   * @param freshIds whether its ids were just generated. They are then checked for duplicates only where that costs nothing
+   *
+   * @param freshIds whether its ids were just generated. They are then checked for duplicates only
+   *     where that costs nothing
    * @param searched the result of an earlier {@link Search} for this append
    */
   public Decision decide(
@@ -184,9 +190,7 @@ public final class StreamState {
         : APPEND;
   }
 
-  /**
-   * A closed stream still accepts an empty append, which only asks for the version.
-   */
+  /** A closed stream still accepts an empty append, which only asks for the version. */
   private boolean isClosedFor(List<EventData> events) {
     return properties.closed() && !events.isEmpty();
   }
@@ -247,9 +251,7 @@ public final class StreamState {
     }
   }
 
-  /**
-   * Asks for a comparison if the expected version tells where undeleted duplicates would be.
-   */
+  /** Asks for a comparison if the expected version tells where undeleted duplicates would be. */
   private Decision compareIfKept(int count, ExpectedVersion expected, Refuse otherwise) {
     if (expected instanceof ExpectedVersion.Exactly exactly) {
       long from = Math.max(firstKept(), exactly.version() + 1);
@@ -261,9 +263,7 @@ public final class StreamState {
         : otherwise;
   }
 
-  /**
-   * Decides an append that reuses the id of a recent event; empty if it reuses none.
-   */
+  /** Decides an append that reuses the id of a recent event; empty if it reuses none. */
   private Optional<Decision> findDuplicate(List<EventData> events, ExpectedVersion expected) {
     for (int i = 0; i < events.size(); i++) {
       String id = events.get(i).id();

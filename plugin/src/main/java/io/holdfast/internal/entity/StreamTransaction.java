@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>In a <em>trial</em>, it asks all streams at once whether their parts fit. So most conflicts
  *       are found before anything is written, and one answer names all of them.
- *   <li>It <em>reserves</em> the streams one after the other, in the order of their ids. A reserved
- *       stream writes its part, is then <em>prepared</em>, and waits for the decision. Because all
- *       transactions have the same order, two of them never wait for each other. Only the writes
- *       overlap, so that they can share a sync.
+ *   <li>It reserves the streams one after the other, in the order of their ids. A reserved stream
+ *       writes its part, is then prepared, and waits for the decision. Because all transactions
+ *       have the same order, two of them never wait for each other. Only the writes overlap, so
+ *       that they can share a sync.
  *   <li>When all streams are prepared, it commits the transaction by one conditional write. Nobody
  *       else ever commits it. Streams that have waited too long, and nodes that take a stream over,
  *       abort it instead if they come first.

@@ -25,14 +25,16 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage interface below {@link io.holdfast.eventstore.EventStore}: operations on streams whose events are already serialized. {@link ShardedStreams} implements it for a cluster, and the test kit implements it in memory. Thread-safe.
+ * The storage interface below {@link io.holdfast.eventstore.EventStore}: operations on streams
+ * whose events are already serialized. {@link ShardedStreams} implements it for a cluster, and the
+ * test kit implements it in memory. Thread-safe.
  *
- * <p>Each write method makes one attempt. A refusal is a normal reply. A failed stage means that no reply came, so the outcome is unknown. The caller retries with the same {@link Call}, which ensures that at most one attempt takes effect.
+ * <p>Each write method makes one attempt. A refusal is a normal reply. A failed stage means that no
+ * reply came, so the outcome is unknown. The caller retries with the same {@link Call}, which
+ * ensures that at most one attempt takes effect.
  */
 public interface Streams {
-  /**
-   * The reply assumed for a stream that did not answer in a transaction, which is then aborted.
-   */
+  /** The reply assumed for a stream that did not answer in a transaction, which is then aborted. */
   StreamReply.Unavailable UNANSWERED_PART =
       new StreamReply.Unavailable("it gave no answer in time");
 
@@ -69,6 +71,7 @@ public interface Streams {
 
   /**
    * Like {@link #info}, but also returns a bound for the size of the stream's rows, if known.
+   *
    * @param onPreview may get the probable answer early, at most once, so that reading can start
    */
   default CompletionStage<SizedQuery.Answer> sizedInfo(
@@ -90,23 +93,21 @@ public interface Streams {
     return CompletableFuture.completedFuture(0L);
   }
 
-  /**
-   * The node's limit on concurrent calls. Callers apply it; the methods above do not.
-   */
+  /** The node's limit on concurrent calls. Callers apply it; the methods above do not. */
   default CallQueue calls() {
     return CallQueue.unlimited();
   }
 
   /**
-   * A counter that grows when this node learns that stored events may have been lost and given up. A state that was cached under a lower value may include such events. The stage never fails, and is usually complete already.
+   * A counter that grows when this node learns that stored events may have been lost and given up.
+   * A state that was cached under a lower value may include such events. The stage never fails, and
+   * is usually complete already.
    */
   default CompletionStage<Long> era() {
     return CompletableFuture.completedFuture(0L);
   }
 
-  /**
-   * Reads events directly from storage, without asking the stream's actor.
-   */
+  /** Reads events directly from storage, without asking the stream's actor. */
   StoredStreams stored();
 
   /** The snapshot with that key, if there is one. */
@@ -118,9 +119,7 @@ public interface Streams {
    */
   CompletionStage<Void> saveSnapshot(SerializedSnapshot snapshot);
 
-  /**
-   * The encryption keys, one per subject (a person or other party).
-   */
+  /** The encryption keys, one per subject (a person or other party). */
   SubjectKeyStore subjectKeys();
 
   /**
@@ -130,9 +129,7 @@ public interface Streams {
    */
   <T> CompletionStage<T> blocking(Callable<T> call);
 
-  /**
-   * Completes when requests no longer have to wait for this node to join its cluster.
-   */
+  /** Completes when requests no longer have to wait for this node to join its cluster. */
   CompletionStage<Void> reachable();
 
   /**
@@ -153,9 +150,7 @@ public interface Streams {
     return 0;
   }
 
-  /**
-   * Whether the node has shut down, so that no request will be answered again.
-   */
+  /** Whether the node has shut down, so that no request will be answered again. */
   boolean hasEnded();
 
   /** The actor system in which the subscriptions to these streams run. */

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Converts between the result types of an append: {@link AppendOutcome} for one stream, {@link AppendAllOutcome} for several, and plain results with exceptions. Wrappers of the store intercept all appends in {@link ForwardingEventStore#onAppend}, which uses only {@code AppendAllOutcome}, so the other forms are converted to it and back.
+ * Converts between the result types of an append: {@link AppendOutcome} for one stream, {@link
+ * AppendAllOutcome} for several, and plain results with exceptions. Wrappers of the store intercept
+ * all appends in {@link ForwardingEventStore#onAppend}, which uses only {@code AppendAllOutcome},
+ * so the other forms are converted to it and back.
  */
 @SuppressWarnings("deprecation") // Failed outcomes still implement the deprecated Refused.
 public final class AppendOutcomes {

@@ -31,9 +31,12 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Implements the reads and searches of the feed, the events of all streams, for {@link EventStore}. It gets the stored events, loads their encryption keys, and deserializes them.
+ * Implements the reads and searches of the feed, the events of all streams, for {@link EventStore}.
+ * It gets the stored events, loads their encryption keys, and deserializes them.
  *
- * <p>Callers filter by the types after upcasting, but storage knows only the stored types. So a {@link TypeSelection} widens each filter for storage, and drops the unwanted events after decoding.
+ * <p>Callers filter by the types after upcasting, but storage knows only the stored types. So a
+ * {@link TypeSelection} widens each filter for storage, and drops the unwanted events after
+ * decoding.
  */
 record DecodedFeed(
     Streams streams,
@@ -70,7 +73,8 @@ record DecodedFeed(
   }
 
   /**
-   * All events that are encrypted for one subject. Selects by content type, so no other key is loaded.
+   * All events that are encrypted for one subject. Selects by content type, so no other key is
+   * loaded.
    */
   Source<StreamDomainEvent<?>, NotUsed> eventsOf(String subject) {
     FeedOffset from = FeedOffset.streamsFirst();

@@ -13,12 +13,12 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Decodes the events of a Pekko Streams source in two separate stages. {@link #withKeys} loads the encryption keys, and {@link #decode} deserializes. Only the first stage uses storage, so a caller can restart it after a transient failure without also retrying an unreadable event.
+ * Decodes the events of a Pekko Streams source in two separate stages. {@link #withKeys} loads the
+ * encryption keys, and {@link #decode} deserializes. Only the first stage uses storage, so a caller
+ * can restart it after a transient failure without also retrying an unreadable event.
  */
 record DecodedSources(EventCodec codec) {
-  /**
-   * How many events may wait for their encryption keys at a time.
-   */
+  /** How many events may wait for their encryption keys at a time. */
   private static final int MAX_AHEAD = 16;
 
   /** An item, and a codec that can decode it. */

@@ -36,14 +36,16 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * Implements the reads of a single stream for {@link EventStore}. A read has four steps:
+ *
  * <ol>
- * <li>Ask the stream's actor for the current version and the size of its rows.
- * <li>Read the wanted range directly from storage.
- * <li>Load the encryption keys for these events, which makes them {@link Ready} to decode.
- * <li>Decode them, and filter them by their types after upcasting.
+ *   <li>Ask the stream's actor for the current version and the size of its rows.
+ *   <li>Read the wanted range directly from storage.
+ *   <li>Load the encryption keys for these events, which makes them {@link Ready} to decode.
+ *   <li>Decode them, and filter them by their types after upcasting.
  * </ol>
  *
- * <p>Invalid arguments must fail the result instead of throwing. The helper {@code checked} ensures that; {@code time.answered} does the same, and also applies the caller's timeout.
+ * <p>Invalid arguments must fail the result instead of throwing. The helper {@code checked} ensures
+ * that; {@code time.answered} does the same, and also applies the caller's timeout.
  */
 record DecodedStreams(
     Streams streams,
@@ -144,9 +146,7 @@ record DecodedStreams(
         () -> readStream(streamId, last, Long.MAX_VALUE).thenApply(DecodedStreams::lastPart));
   }
 
-  /**
-   * The last event after upcasting, which may have dropped the stored event or split it.
-   */
+  /** The last event after upcasting, which may have dropped the stored event or split it. */
   private static Optional<StreamDomainEvent<?>> lastPart(ReadStreamResult read) {
     List<StreamDomainEvent<?>> parts = read.events();
     return parts.isEmpty() ? Optional.empty() : Optional.of(parts.get(parts.size() - 1));

@@ -18,13 +18,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves a round trip in {@code readStream}, by reading the events speculatively while the stream's actor is still confirming its version. Thread-safe.
+ * Saves a round trip in {@code readStream}, by reading the events speculatively while the stream's
+ * actor is still confirming its version. Thread-safe.
  *
- * <p>The actor first sends its probable answer, a <em>preview</em>, and {@link #begin} starts the read. The page is used only if the final answer has the same state, and confirms that the preview's events were <em>settled</em>. Settled events change only by deletion, so a later read would find the same ones. Otherwise the page is read again. A stream that is being written sends no preview, so its page is read once, after the answer.
+ * <p>The actor first sends its probable answer, a <em>preview</em>, and {@link #begin} starts the
+ * read. The page is used only if the final answer has the same state, and confirms that the
+ * preview's events were <em>settled</em>. Settled events change only by deletion, so a later read
+ * would find the same ones. Otherwise the page is read again. A stream that is being written sends
+ * no preview, so its page is read once, after the answer.
  */
 final class EarlyPage {
   /**
-   * The memory, in bytes per JVM, for pages that wait for their answers. It is separate from the node's budget for reads, because the answers may need that budget. If it is used up, pages are not read early.
+   * The memory, in bytes per JVM, for pages that wait for their answers. It is separate from the
+   * node's budget for reads, because the answers may need that budget. If it is used up, pages are
+   * not read early.
    */
   private static final Semaphore FREE_BYTES =
       new Semaphore((int) Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 64));
@@ -69,8 +76,11 @@ final class EarlyPage {
   }
 
   /**
-   * Waits for the query's answer and the matching page, and passes both to {@code next}. Call it once.
-   * @param executor runs {@code next} if the page may already be there. The caller's callbacks would otherwise block the stream's later replies
+   * Waits for the query's answer and the matching page, and passes both to {@code next}. Call it
+   * once.
+   *
+   * @param executor runs {@code next} if the page may already be there. The caller's callbacks
+   *     would otherwise block the stream's later replies
    */
   <T> CompletionStage<T> after(
       CompletionStage<Sized> query,
@@ -100,9 +110,7 @@ final class EarlyPage {
     }
   }
 
-  /**
-   * The early page if it is valid. A failed early read is repeated: the outage may be over.
-   */
+  /** The early page if it is valid. A failed early read is repeated: the outage may be over. */
   private synchronized CompletionStage<Page> pageFor(Sized answer) {
     Begun early = begun;
     begun = null;

@@ -34,9 +34,14 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes events for storage, and deserializes stored events for the API. Thread-safe if the serializer and the id generator are.
+ * Serializes events for storage, and deserializes stored events for the API. Thread-safe if the
+ * serializer and the id generator are.
  *
- * <p>Encoding and decoding must not block, but they may need data that is loaded asynchronously. So a caller first calls {@link #toEncode} or {@link #toDecode}, and uses the codec that this returns. With encryption, that codec holds the keys for the given events. For the events of persistent actors ({@link ActorPayloads}), it is returned once Pekko has deserialized them.
+ * <p>Encoding and decoding must not block, but they may need data that is loaded asynchronously. So
+ * a caller first calls {@link #toEncode} or {@link #toDecode}, and uses the codec that this
+ * returns. With encryption, that codec holds the keys for the given events. For the events of
+ * persistent actors ({@link ActorPayloads}), it is returned once Pekko has deserialized them.
+ *
  * @param encryption {@code null} if payloads are not encrypted
  * @param written a cache of serialized payloads; {@code null} except after {@link #forOneAppend}
  * @param reading {@code null} unless payloads are returned as stored, instead of as objects
@@ -64,9 +69,7 @@ record EventCodec(
     return new EventCodec(serializer, idGenerator, encryption, written, contents);
   }
 
-  /**
-   * A codec that caches payloads, for an append that {@link UpcastAppends} may send many times.
-   */
+  /** A codec that caches payloads, for an append that {@link UpcastAppends} may send many times. */
   EventCodec forOneAppend() {
     return new EventCodec(
         serializer,
@@ -78,6 +81,7 @@ record EventCodec(
 
   /**
    * Loads the encryption keys for these events, and returns a codec that can encode them.
+   *
    * @throws RejectedException if the subject of an event cannot be determined
    */
   CompletionStage<EventCodec> toEncode(String streamId, List<? extends NewEvent<?>> events) {
@@ -124,9 +128,7 @@ record EventCodec(
     return encoding().encrypts(streamId, event.type(), event.payload());
   }
 
-  /**
-   * The person or party whose key encrypts the event. Calls the application, which may throw.
-   */
+  /** The person or party whose key encrypts the event. Calls the application, which may throw. */
   Optional<String> subjectOf(StreamDomainEvent<?> event) {
     return serializer instanceof WithholdingSerializer withSubjects
         ? withSubjects.subjectOf(event.type(), event.payload())
@@ -138,9 +140,7 @@ record EventCodec(
     return encryption == null && !(serializer instanceof ActorPayloads);
   }
 
-  /**
-   * Loads what is needed to decode these events, and returns a codec that can do so.
-   */
+  /** Loads what is needed to decode these events, and returns a codec that can do so. */
   CompletionStage<EventCodec> toDecode(List<VersionedEvent> events) {
     if (serializer instanceof ActorPayloads) {
       return Stages.all(events, event -> requireNonNull(event.payloads()))
@@ -158,7 +158,10 @@ record EventCodec(
   }
 
   /**
-   * Deserializes a stored event, usually into one event. An upcaster may also split it into several, or drop it. All resulting events have the version, time and metadata of the stored event, and {@linkplain PartIds ids of their own}.
+   * Deserializes a stored event, usually into one event. An upcaster may also split it into
+   * several, or drop it. All resulting events have the version, time and metadata of the stored
+   * event, and {@linkplain PartIds ids of their own}.
+   *
    * @param offset the offset after the event, if it comes from the feed
    * @throws UnreadableEventException if the event cannot be deserialized
    */

@@ -14,14 +14,14 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds an event's type and serializes its payload, and turns the serializer's exceptions into a {@link RejectedException}. Appends through the event store and messages that an application sends directly to a stream's actor share this code, so that both store the same bytes.
+ * Finds an event's type and serializes its payload, and turns the serializer's exceptions into a
+ * {@link RejectedException}. Appends through the event store and messages that an application sends
+ * directly to a stream's actor share this code, so that both store the same bytes.
  *
  * <p>A {@code type} of {@code null} means that the serializer derives it from the payload's class.
  */
 public record EventEncoding(EventSerializer serializer) {
-  /**
-   * Serializes an event for a direct message to a stream's actor, which cannot be encrypted.
-   */
+  /** Serializes an event for a direct message to a stream's actor, which cannot be encrypted. */
   public EventData forMessage(
       @Nullable String id,
       @Nullable String type,

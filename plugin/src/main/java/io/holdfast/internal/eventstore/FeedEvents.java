@@ -9,8 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decodes the stored events of the feed for one reader, and gives each result its offset. An upcaster may split a stored event into several <em>parts</em>. Each part gets its own offset, so that a reader can resume between them; the last one gets the offset after the stored event.
- * @param begin the reader's starting offset. If it lies within an event, the earlier parts are skipped
+ * Decodes the stored events of the feed for one reader, and gives each result its offset. An
+ * upcaster may split a stored event into several <em>parts</em>. Each part gets its own offset, so
+ * that a reader can resume between them; the last one gets the offset after the stored event.
+ *
+ * @param begin the reader's starting offset. If it lies within an event, the earlier parts are
+ *     skipped
  */
 record FeedEvents(TypeSelection types, FeedPosition begin) {
   List<FeedEvent> of(EventCodec codecWithKeys, FeedItem item) {

@@ -27,15 +27,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one attempt of an append, and makes sure that a retry is recognized as a duplicate even if its payloads were serialized to different bytes:
+ * Sends one attempt of an append, and makes sure that a retry is recognized as a duplicate even if
+ * its payloads were serialized to different bytes:
+ *
  * <ol>
- * <li>Event e1 is stored with the set [a, b]. A retry from another process has it as [b, a].
- * <li>The stream's actor cannot decrypt or deserialize, so it reports a conflict: e1 differs.
- * <li>This class reads the stored e1, and finds that both {@linkplain PayloadMeaning mean the same}.
- * <li>It sends the append again with the stored bytes, and the stream recognizes the retry.
+ *   <li>Event e1 is stored with the set [a, b]. A retry from another process has it as [b, a].
+ *   <li>The stream's actor cannot decrypt or deserialize, so it reports a conflict: e1 differs.
+ *   <li>This class reads the stored e1, and finds that both {@linkplain PayloadMeaning mean the
+ *       same}.
+ *   <li>It sends the append again with the stored bytes, and the stream recognizes the retry.
  * </ol>
  *
- * <p>If the comparison replaces no payload, the conflict is real, and the first answer stands. With {@code freshIds}, the ids were generated just now, so they cannot be stored yet and need no comparison.
+ * <p>If the comparison replaces no payload, the conflict is real, and the first answer stands. With
+ * {@code freshIds}, the ids were generated just now, so they cannot be stored yet and need no
+ * comparison.
  */
 record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
   /**

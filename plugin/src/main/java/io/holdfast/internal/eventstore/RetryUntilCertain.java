@@ -17,19 +17,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retry loop of one write: it resends a request to a stream until the outcome is certain or the time is up. The request must be idempotent. {@link #onReply} decides after each attempt.
+ * The retry loop of one write: it resends a request to a stream until the outcome is certain or the
+ * time is up. The request must be idempotent. {@link #onReply} decides after each attempt.
  *
- * <p>For example, "unavailable" as the first reply is final: nothing was stored. But if attempt 1 times out and attempt 2 gets "unavailable", attempt 1 may still be stored. So the retries continue until a reply such as "appended" or "conflict" covers both attempts. If none comes, the outcome is "unknown".
+ * <p>For example, "unavailable" as the first reply is final: nothing was stored. But if attempt 1
+ * times out and attempt 2 gets "unavailable", attempt 1 may still be stored. So the retries
+ * continue until a reply such as "appended" or "conflict" covers both attempts. If none comes, the
+ * outcome is "unknown".
  *
- * <p>No retry starts after {@link RetryWindow#timeout}. A caller that has set its own timeout gets its answer at that moment. Any other caller also waits for the reply to the last attempt.
+ * <p>No retry starts after {@link RetryWindow#timeout}. A caller that has set its own timeout gets
+ * its answer at that moment. Any other caller also waits for the reply to the last attempt.
  */
 final class RetryUntilCertain<R extends StreamReply> {
   private static final String NOT_REACHED =
       "the request was not sent, because this node has not reached the cluster's streams ";
 
-  /**
-   * The final reply, and the call's record of earlier attempts that may have taken effect.
-   */
+  /** The final reply, and the call's record of earlier attempts that may have taken effect. */
   record Answer<R>(R reply, Call call) {}
 
   @FunctionalInterface
@@ -61,6 +64,7 @@ final class RetryUntilCertain<R extends StreamReply> {
 
   /**
    * Waits for a slot in the node's queue of calls, and makes attempts in the remaining time.
+   *
    * @param bytes the size of the request's events
    * @param unknown converts an unknown outcome to an answer
    * @param unsent converts a refusal to an answer, for a request that was never sent
@@ -94,7 +98,8 @@ final class RetryUntilCertain<R extends StreamReply> {
   }
 
   /**
-   * Sends the request as soon as the cluster can be reached, and answers by the timeout at the latest. A request that is still unsent at the timeout is never sent.
+   * Sends the request as soon as the cluster can be reached, and answers by the timeout at the
+   * latest. A request that is still unsent at the timeout is never sent.
    */
   private void sendInTime(Function<StreamReply.ToAny, R> unsent, long limitMillis) {
     CompletableFuture<Void> maySend = window.streams().reachable().toCompletableFuture().copy();
@@ -146,9 +151,7 @@ final class RetryUntilCertain<R extends StreamReply> {
     }
   }
 
-  /**
-   * Retries after a backoff, unless the time is up or no retry could make the outcome certain.
-   */
+  /** Retries after a backoff, unless the time is up or no retry could make the outcome certain. */
   private void retryIfUseful(int attempt, @Nullable R reply, @Nullable Throwable failure) {
     Duration backoff = Backoff.OF_WRITES.jittered(attempt);
     boolean isTimeOver = clocks.remaining(window.timeout(), began).compareTo(backoff) <= 0;

@@ -27,9 +27,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller's side of an append to one stream. It validates and serializes the events, sends them to the stream's actor, retries until the outcome is certain or the time is up, and converts the reply to an {@link AppendOutcome}.
+ * The caller's side of an append to one stream. It validates and serializes the events, sends them
+ * to the stream's actor, retries until the outcome is certain or the time is up, and converts the
+ * reply to an {@link AppendOutcome}.
  *
- * <p>Event ids serve as idempotency keys: the stream recognizes a retry by them. Ids are <em>fresh</em> in the first attempt of the call that generated them. They cannot be stored yet, so the stream may skip its search for duplicates. Thread-safe.
+ * <p>Event ids serve as idempotency keys: the stream recognizes a retry by them. Ids are
+ * <em>fresh</em> in the first attempt of the call that generated them. They cannot be stored yet,
+ * so the stream may skip its search for duplicates. Thread-safe.
+ *
  * @param retries the streams to send to, and the time that is left for retries
  * @param measurements {@code null} if nothing is measured
  */
@@ -50,7 +55,10 @@ record StreamAppends(
   }
 
   /**
-   * Loads the encryption keys that the payloads need, and then runs the append. Loading counts against the append's timeout. If the node's queue of calls is full, the call is refused before any work is done.
+   * Loads the encryption keys that the payloads need, and then runs the append. Loading counts
+   * against the append's timeout. If the node's queue of calls is full, the call is refused before
+   * any work is done.
+   *
    * @param append gets a copy of this object whose codec has the keys, with the remaining time
    * @param refused makes the result if the keys are missing or the queue is full; nothing was sent
    */

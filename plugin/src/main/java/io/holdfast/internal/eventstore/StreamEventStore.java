@@ -55,9 +55,13 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The implementation of {@link EventStore} that applications call. It is a thin facade: it checks arguments, applies the caller's timeout, and delegates to one class per feature. These are {@link StreamAppends} for appends, {@link StreamChanges} for deletions and metadata, {@link StreamInfos} for versions, {@link DecodedStreams} and {@link DecodedFeed} for reads, and {@link Snapshots}.
+ * The implementation of {@link EventStore} that applications call. It is a thin facade: it checks
+ * arguments, applies the caller's timeout, and delegates to one class per feature. These are {@link
+ * StreamAppends} for appends, {@link StreamChanges} for deletions and metadata, {@link StreamInfos}
+ * for versions, {@link DecodedStreams} and {@link DecodedFeed} for reads, and {@link Snapshots}.
  *
- * <p>All of them reach storage through {@link Streams}, so the same code serves the store on Cassandra and the test kit's store in memory. Thread-safe.
+ * <p>All of them reach storage through {@link Streams}, so the same code serves the store on
+ * Cassandra and the test kit's store in memory. Thread-safe.
  */
 final class StreamEventStore implements EventStore {
   private final String config;
@@ -202,9 +206,7 @@ final class StreamEventStore implements EventStore {
     return new StreamEventStore(config, streams, codec, clocks, measurements, settings, timeout);
   }
 
-  /**
-   * The appends for one try of {@link UpcastAppends}, limited to the call's remaining time.
-   */
+  /** The appends for one try of {@link UpcastAppends}, limited to the call's remaining time. */
   private StreamAppends appendsWithin(EventCodec caching, Duration left) {
     StreamEventStore view = left.equals(appendTimeout) ? this : within(left);
     return new StreamAppends(view.appends.retries(), caching, limits, measurements);
@@ -271,7 +273,8 @@ final class StreamEventStore implements EventStore {
   }
 
   /**
-   * Makes this node the stream's owner by an empty append, which spies on the public API do not see.
+   * Makes this node the stream's owner by an empty append, which spies on the public API do not
+   * see.
    */
   CompletionStage<?> claim(String streamId) {
     return resultOrThrow(send(AppendBatchInput.of(streamId, List.of())), stored -> stored);

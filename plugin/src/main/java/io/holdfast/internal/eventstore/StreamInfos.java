@@ -24,7 +24,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the actors of streams for their versions, closed flags and metadata, within the node's limit on concurrent calls. A refusal or a missing reply becomes an exception of the public API. Thread-safe.
+ * Asks the actors of streams for their versions, closed flags and metadata, within the node's limit
+ * on concurrent calls. A refusal or a missing reply becomes an exception of the public API.
+ * Thread-safe.
  */
 record StreamInfos(Streams streams) {
   private static final int MAX_CONCURRENT_QUERIES_PER_CALL = 64;

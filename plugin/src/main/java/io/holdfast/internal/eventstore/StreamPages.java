@@ -14,9 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the stored events for one call of {@code readStream}, and warns if the result is truncated without the caller having asked for that. Thread-safe.
+ * Reads the stored events for one call of {@code readStream}, and warns if the result is truncated
+ * without the caller having asked for that. Thread-safe.
  *
- * <p>A result is limited in its number of events and in its bytes, so that a long stream cannot fill the heap. A caller that is unaware of these limits may take a truncated result for the whole stream. So a warning is logged whenever the node's {@code max-read-bytes} truncates a result while that setting is {@code auto}. Any other truncation of a read without a limit is logged once per entity type.
+ * <p>A result is limited in its number of events and in its bytes, so that a long stream cannot
+ * fill the heap. A caller that is unaware of these limits may take a truncated result for the whole
+ * stream. So a warning is logged whenever the node's {@code max-read-bytes} truncates a result
+ * while that setting is {@code auto}. Any other truncation of a read without a limit is logged once
+ * per entity type.
  */
 public final class StreamPages {
   private static final Logger LOG = LoggerFactory.getLogger(StreamPages.class);
@@ -82,9 +87,7 @@ public final class StreamPages {
     }
   }
 
-  /**
-   * Only warns, and does not fail: the caller may well continue with the next page.
-   */
+  /** Only warns, and does not fail: the caller may well continue with the next page. */
   private void warn(String streamId, Page page) {
     LOG.warn(
         "readStream returns only {} events of stream '{}', because more would exceed {} bytes. Continue at continueFrom(), or use readWholeStream or streamEvents. Set {}.max-read-bytes to choose the limit and end this warning",

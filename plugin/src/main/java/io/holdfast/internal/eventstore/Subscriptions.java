@@ -31,7 +31,9 @@ import org.apache.pekko.stream.javadsl.RestartSource;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Creates the endless sources behind {@code subscribeToStream} and {@code subscribeAll}. Unlike durable subscriptions, they store no progress. After a transient storage failure, a source restarts with backoff after its last delivered event. It fails if it meets damaged data.
+ * Creates the endless sources behind {@code subscribeToStream} and {@code subscribeAll}. Unlike
+ * durable subscriptions, they store no progress. After a transient storage failure, a source
+ * restarts with backoff after its last delivered event. It fails if it meets damaged data.
  *
  * <p>Events are emitted with their encryption keys loaded, but not yet decoded. Thread-safe.
  */
@@ -152,7 +154,8 @@ final class Subscriptions {
   }
 
   /**
-   * Reads until a failure, and updates {@code resumeAt} for the restart. With a filter, the feed may fail far beyond the last delivered event. The restart then skips that stretch.
+   * Reads until a failure, and updates {@code resumeAt} for the restart. With a filter, the feed
+   * may fail far beyond the last delivered event. The restart then skips that stretch.
    */
   private Source<Ready<FeedItem>, NotUsed> followUntilFailure(
       FeedFilter filter, AtomicReference<FeedOffset> resumeAt) {

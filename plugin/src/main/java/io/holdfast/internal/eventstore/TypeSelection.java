@@ -19,16 +19,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Filters events by their type after upcasting. Storage can filter only by the stored type, so this class widens the reader's query to all types that an upcaster may turn into a wanted one. It then decodes those events, and drops the unwanted results. Immutable.
+ * Filters events by their type after upcasting. Storage can filter only by the stored type, so this
+ * class widens the reader's query to all types that an upcaster may turn into a wanted one. It then
+ * decodes those events, and drops the unwanted results. Immutable.
  *
- * <p>Each upcaster can declare the types that it produces, in a {@link TypeChange}. One that declares nothing may produce any type.
+ * <p>Each upcaster can declare the types that it produces, in a {@link TypeChange}. One that
+ * declares nothing may produce any type.
  *
- * <p>An upcaster may also split an event into <em>parts</em>, such as Ordered into Created and Paid. A reader of the stored type, Ordered, gets both. A reader of Paid gets only that part.
+ * <p>An upcaster may also split an event into <em>parts</em>, such as Ordered into Created and
+ * Paid. A reader of the stored type, Ordered, gets both. A reader of Paid gets only that part.
  */
 public final class TypeSelection {
-  /**
-   * The advice in the error for an unreadable event that was read only because of an upcaster.
-   */
+  /** The advice in the error for an unreadable event that was read only because of an upcaster. */
   static final String DECLARE =
       "declare which types the upcasters of this type produce, with upcaster(type, version, produces, upcaster)";
 
@@ -70,9 +72,7 @@ public final class TypeSelection {
             .toList());
   }
 
-  /**
-   * The given types, and all types that upcasters turn into one of them in any number of steps.
-   */
+  /** The given types, and all types that upcasters turn into one of them in any number of steps. */
   static Set<String> sources(List<TypeChange> changes, Set<String> types, boolean withUndeclared) {
     Set<String> sources = new HashSet<>(types);
     int known;
@@ -116,9 +116,7 @@ public final class TypeSelection {
     return declared.matches(event.type(), event.tags());
   }
 
-  /**
-   * Whether an upcaster applies to the event, judging by its type and schema version.
-   */
+  /** Whether an upcaster applies to the event, judging by its type and schema version. */
   boolean mayChange(EventData event) {
     int version = EncryptedForms.jsonVersion(event.payload()); // 0 if it is not JSON
     for (TypeChange change : changes) {
@@ -131,7 +129,9 @@ public final class TypeSelection {
   }
 
   /**
-   * Decodes an event that storage has selected, and returns its wanted parts. An erased event is wanted if its type is declared to become a wanted one.
+   * Decodes an event that storage has selected, and returns its wanted parts. An erased event is
+   * wanted if its type is declared to become a wanted one.
+   *
    * @param ready a codec that has the event's encryption keys
    * @throws UnreadableEventException as {@link EventCodec#decode} does
    */

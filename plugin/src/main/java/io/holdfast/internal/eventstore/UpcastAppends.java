@@ -30,10 +30,10 @@ import java.util.function.Function;
 
 /**
  * Sends appends with an {@link UpcastCondition}. A stream knows only stored types, so it reports a
- * conflict for each event that upcasters might turn into a match. Each <em>round</em> sends the
- * append, and checks whether a conflict is <em>real</em>: whether an event matches after upcasting.
- * If none does, the next round's condition leaves the checked events out. After too many rounds,
- * the append is refused as unavailable. Thread-safe.
+ * conflict for each event that upcasters might turn into a match. Each round sends the append, and
+ * checks whether a conflict is real: whether an event matches after upcasting. If none does, the
+ * next round's condition leaves the checked events out. After too many rounds, the append is
+ * refused as unavailable. Thread-safe.
  *
  * @param changes the conversions of event types that upcasters may make
  * @param timeout for all rounds of an append together

@@ -75,13 +75,24 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point to the feed, the sequence of all events of all streams in a store. Each writer records its batches in a log of its own, and the feed merges these logs. An offset is therefore a position in each log. The logs also say which durable states have changed. An actor system has one {@code Feed} per store, so that its readers share caches. Thread-safe.
+ * The entry point to the feed, the sequence of all events of all streams in a store. Each writer
+ * records its batches in a log of its own, and the feed merges these logs. An offset is therefore a
+ * position in each log. The logs also say which durable states have changed. An actor system has
+ * one {@code Feed} per store, so that its readers share caches. Thread-safe.
  *
- * <p>The feed delivers every acknowledged event, and no event that can vanish. Each stream's events are delivered in order and without gaps the first time. A batch that is logged twice is delivered once, unless the offset does not show whether the reader has had it.
+ * <p>The feed delivers every acknowledged event, and no event that can vanish. Each stream's events
+ * are delivered in order and without gaps the first time. A batch that is logged twice is delivered
+ * once, unless the offset does not show whether the reader has had it.
  *
- * <p>A source can be run any number of times and reads only on demand. It fails with a {@link StorageException}, or with an {@link IllegalArgumentException} if {@code journal.feed} is off, the offset belongs to another store, or rows that it needs are deleted.
+ * <p>A source can be run any number of times and reads only on demand. It fails with a {@link
+ * StorageException}, or with an {@link IllegalArgumentException} if {@code journal.feed} is off,
+ * the offset belongs to another store, or rows that it needs are deleted.
  *
- * <p>Each run resolves its offset to a {@link FeedRange} of log positions. {@link #logRows} finds the wanted batches there, and {@link #pages} fetches their events. Two kinds of offsets need an extra step first. {@link FeedOffset#streamsFirst} scans the stored streams. A merged offset, which combines the offsets of several readers with different slices of the streams, first lets each range of slices catch up with the end of the logs.
+ * <p>Each run resolves its offset to a {@link FeedRange} of log positions. {@link #logRows} finds
+ * the wanted batches there, and {@link #pages} fetches their events. Two kinds of offsets need an
+ * extra step first. {@link FeedOffset#streamsFirst} scans the stored streams. A merged offset,
+ * which combines the offsets of several readers with different slices of the streams, first lets
+ * each range of slices catch up with the end of the logs.
  */
 public final class Feed {
   /** The most memory for shared pages of the logs, and again for those of copies. */
@@ -98,14 +109,10 @@ public final class Feed {
   private final EntryReads reads; // Fetches events without a copy from their streams.
   private final Measurements measurements;
 
-  /**
-   * The current ends of all logs. Readers that start at the same time share one read.
-   */
+  /** The current ends of all logs. Readers that start at the same time share one read. */
   private final SharedRead<FeedSnapshot> logEnds;
 
-  /**
-   * Fails all sources when this actor system terminates, even those that run in another one.
-   */
+  /** Fails all sources when this actor system terminates, even those that run in another one. */
   private final SharedKillSwitch systemEnd = KillSwitches.shared("holdfast-feed");
 
   private final boolean isEnabled;
@@ -151,7 +158,8 @@ public final class Feed {
    */
   public static void notifyOfRows(LogCache logs, ActorSystem system, CassandraStorage storage) {
     storage.onLogRow(logs::written);
-    logs.firstReader().thenRun(() -> NotificationReceiver.start(system, storage.keyspace(), logs::notified));
+    logs.firstReader()
+        .thenRun(() -> NotificationReceiver.start(system, storage.keyspace(), logs::notified));
   }
 
   private void forgetCopies() {
@@ -182,9 +190,7 @@ public final class Feed {
     return FeedPosition.of(offset).merged().isPresent();
   }
 
-  /**
-   * Finds where each range of slices starts, and the end of the logs up to which they catch up.
-   */
+  /** Finds where each range of slices starts, and the end of the logs up to which they catch up. */
   private CompletionStage<MergedReads> resolveMerged(
       String storeId, FeedFilter filter, FeedOffset from) {
     SliceRange slices = filter.sliceRange();
@@ -341,7 +347,8 @@ public final class Feed {
   }
 
   /**
-   * The same for a reader with a filter. It does not check for deleted rows, because the reader may not need them.
+   * The same for a reader with a filter. It does not check for deleted rows, because the reader may
+   * not need them.
    */
   public CompletionStage<FeedOffset> find(FeedFilter filter, FeedOffset from) {
     return resolve(from, filter);
@@ -369,7 +376,8 @@ public final class Feed {
   }
 
   /**
-   * The time of the first of the last {@code events} events before a time; empty if there are fewer.
+   * The time of the first of the last {@code events} events before a time; empty if there are
+   * fewer.
    */
   public CompletionStage<Optional<Instant>> findLatest(
       FeedFilter filter, Instant before, int events) {
@@ -408,9 +416,7 @@ public final class Feed {
         .thenApply(now -> from.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now);
   }
 
-  /**
-   * The start positions for a reader at these ends. Waits for the outcomes of the last rows.
-   */
+  /** The start positions for a reader at these ends. Waits for the outcomes of the last rows. */
   private CompletionStage<LogPositions> startAt(FeedSnapshot ends, Duration wait) {
     return new StartingPoint(storage, LogQueries.of(storage), clocks, wait)
         .find(ends, node.verdicts());

@@ -21,7 +21,8 @@
  * them, {@code fetch} reads their events, and the event store's {@code DecodedFeed} decodes these.
  * {@code cursor} drives the first four.
  *
- * <p><b>Tests.</b> In this package, start with {@code FeedSimulationTest} and {@code CopiesSearchTest}. In {@code dev/integration-tests}, see {@code it.query}.
+ * <p><b>Tests.</b> In this package, start with {@code FeedSimulationTest} and {@code
+ * CopiesSearchTest}. In {@code dev/integration-tests}, see {@code it.query}.
  */
 @NullMarked
 package io.holdfast.internal.feed;

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Writer A stores event 5 and dies. Queries show the event, but no log has it.
- *   <li>A sweep of A's streams calls {@link #inspect}, which makes the stream a <em>suspect</em>.
+ *   <li>A sweep of A's streams calls {@link #inspect}, which makes the stream a suspect.
  *   <li>{@link #finish} looks again. Event 5 is still unlogged, so a {@link Claim} logs or clears
  *       it.
  * </ol>
@@ -61,7 +61,7 @@ public final class Adoption {
 
   /**
    * @param temporaryWriter creates a new writer that nobody else uses
-   * @param isDeparted selects the <em>departed</em> writers, whose streams may be claimed
+   * @param isDeparted selects the departed writers, whose streams may be claimed
    */
   public Adoption(
       FenceStorage<?> storage,

@@ -9,8 +9,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of one atomic write to one stream: they are stored together or not at all. The batch also has the events' types and tags, which go into the writer log so that readers of the feed can filter without reading the events.
- * @param rows the events' rows, ascending. A sequence number without a row belongs to a rejected event; the list is empty if all do
+ * The events of one atomic write to one stream: they are stored together or not at all. The batch
+ * also has the events' types and tags, which go into the writer log so that readers of the feed can
+ * filter without reading the events.
+ *
+ * @param rows the events' rows, ascending. A sequence number without a row belongs to a rejected
+ *     event; the list is empty if all do
  * @param transaction the transaction to which the batch belongs; {@code null} for none
  * @param sizes a bound for the size of the stream's rows up to this batch; the writer sets it
  * @param author who wrote its last event: the event store or a persistent actor
@@ -34,9 +38,7 @@ public record Batch<R>(
     }
   }
 
-  /**
-   * A new batch, whose sizes and author are not set yet.
-   */
+  /** A new batch, whose sizes and author are not set yet. */
   public Batch(
       String persistenceId,
       long firstSequenceNr,
@@ -57,9 +59,7 @@ public record Batch<R>(
         Author.UNKNOWN);
   }
 
-  /**
-   * A batch outside any transaction.
-   */
+  /** A batch outside any transaction. */
   public Batch(
       String persistenceId,
       long firstSequenceNr,
@@ -75,9 +75,7 @@ public record Batch<R>(
     return new Batch<>(persistenceId, first, last, List.of(), Set.of(), Set.of());
   }
 
-  /**
-   * The same batch within a transaction.
-   */
+  /** The same batch within a transaction. */
   public Batch<R> asPartOf(UUID appendedWith) {
     return new Batch<>(
         persistenceId,

@@ -10,10 +10,10 @@ import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.writerlog.BatchCopy;
-import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.internal.writerlog.CopyPlace;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.StoredBatch;
+import io.holdfast.internal.writerlog.WriterLog;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.Set;
@@ -23,23 +23,34 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one batch of events to a stream that this writer owns. The batch is acknowledged after three requests have succeeded:
+ * Writes one batch of events to a stream that this writer owns. The batch is acknowledged after
+ * three requests have succeeded:
+ *
  * <ol>
- * <li>Store the events' rows.
- * <li>Record the batch in the writer log, from which the feed is read. This follows step 1, or runs beside it for a single event if {@linkplain FenceStorage#logsEarly storage allows that}.
- * <li>After step 1, make a <em>fence read</em>, which checks that no other writer has begun to take the stream over.
+ *   <li>Store the events' rows.
+ *   <li>Record the batch in the writer log, from which the feed is read. This follows step 1, or
+ *       runs beside it for a single event if {@linkplain FenceStorage#logsEarly storage allows
+ *       that}.
+ *   <li>After step 1, make a <em>fence read</em>, which checks that no other writer has begun to
+ *       take the stream over.
  * </ol>
  *
- * <p>The stream is marked as in doubt before the first request. If anything fails, it stays so, and accepts no write until it has been recovered.
+ * <p>The stream is marked as in doubt before the first request. If anything fails, it stays so, and
+ * accepts no write until it has been recovered.
  *
- * <p>A rejected event of a persistent actor uses up its sequence number, but storage allows no gaps. If a stream ends at 4 and the batch begins at 7, rows without events, <em>fillers</em>, take 5 and 6. They join the batch if it has room. Otherwise they form separate batches, each acknowledged before the next begins. An empty stream skips a gap of a whole batch or more instead, as if those events were deleted.
+ * <p>A rejected event of a persistent actor uses up its sequence number, but storage allows no
+ * gaps. If a stream ends at 4 and the batch begins at 7, rows without events, <em>fillers</em>,
+ * take 5 and 6. They join the batch if it has room. Otherwise they form separate batches, each
+ * acknowledged before the next begins. An empty stream skips a gap of a whole batch or more
+ * instead, as if those events were deleted.
  *
- * <p>The journal stores a filler before it reports the rejection, because the actor may then save a snapshot at that number. Without fillers, a gap at the end of a partition would look like the end of the stream. It could also put a previous owner's late batch into a partition that the next owner does not clear.
+ * <p>The journal stores a filler before it reports the rejection, because the actor may then save a
+ * snapshot at that number. Without fillers, a gap at the end of a partition would look like the end
+ * of the stream. It could also put a previous owner's late batch into a partition that the next
+ * owner does not clear.
  */
 final class BatchWrite<R> {
-  /**
-   * Steps 2 and 3 for a batch whose rows are in flight. A transaction orders them differently.
-   */
+  /** Steps 2 and 3 for a batch whose rows are in flight. A transaction orders them differently. */
   @FunctionalInterface
   private interface Acknowledgement {
     /** Calls {@code passFence}, which begins the fence read, only after {@code stored}. */
@@ -89,7 +100,9 @@ final class BatchWrite<R> {
   }
 
   /**
-   * Writes a transaction's batch, and logs it only after the commit. After an abort, the stream stays in doubt, and the next claim deletes the batch's rows. Until then, their sequence numbers cannot be reused.
+   * Writes a transaction's batch, and logs it only after the commit. After an abort, the stream
+   * stays in doubt, and the next claim deletes the batch's rows. Until then, their sequence numbers
+   * cannot be reused.
    */
   CompletionStage<Void> prepare(
       CachedStream stream, Batch<R> part, Supplier<CompletionStage<Decision>> decision) {
@@ -167,7 +180,8 @@ final class BatchWrite<R> {
   }
 
   /**
-   * A copy of the batch for readers of the feed. Null if the feed is off, or if the stream has had a deletion, because only a stream's first deletion removes copies.
+   * A copy of the batch for readers of the feed. Null if the feed is off, or if the stream has had
+   * a deletion, because only a stream's first deletion removes copies.
    */
   private @Nullable BatchCopy copy(
       CachedStream stream, Batch<R> batch, LogEntry entry, long position) {

@@ -15,11 +15,19 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes ownership of a stream without a costly conditional write. This works for streams that have no owner: new ones, and those whose owner has shut down gracefully and {@linkplain Sealing recorded that}. Thread-safe.
+ * Takes ownership of a stream without a costly conditional write. This works for streams that have
+ * no owner: new ones, and those whose owner has shut down gracefully and {@linkplain Sealing
+ * recorded that}. Thread-safe.
  *
- * <p>The writer adds its {@link Bid} to the stream's row with a plain write, and then reads the row back. It has won if nothing else has changed. If two writers bid at the same time, the one that reads last sees the other, so at most one wins. A loser must make a full {@link Claim}, with a conditional write. A claim flags the row before it reads the bids, so either it sees a bid, or the bidder sees the flag.
+ * <p>The writer adds its {@link Bid} to the stream's row with a plain write, and then reads the row
+ * back. It has won if nothing else has changed. If two writers bid at the same time, the one that
+ * reads last sees the other, so at most one wins. A loser must make a full {@link Claim}, with a
+ * conditional write. A claim flags the row before it reads the bids, so either it sees a bid, or
+ * the bidder sees the flag.
  *
- * <p>The bid for a new stream is a <em>birth</em>. It is never removed, so a writer adds one only after it has found that the stream has no row. If a claim removed births, a quorum read could find the row empty: one replica might answer before the claim, and another after the removal.
+ * <p>The bid for a new stream is a <em>birth</em>. It is never removed, so a writer adds one only
+ * after it has found that the stream has no row. If a claim removed births, a quorum read could
+ * find the row empty: one replica might answer before the claim, and another after the removal.
  */
 final class Bidding {
   /** The stream's row after a bid, and the writer's new ownership if the bid has won. */
@@ -83,9 +91,7 @@ final class Bidding {
                     : completedFuture(new Outcome(Optional.empty(), row)));
   }
 
-  /**
-   * Older releases ignore bids. If they may run, a conditional write must store the winner.
-   */
+  /** Older releases ignore bids. If they may run, a conditional write must store the winner. */
   private CompletionStage<Optional<Tenure>> win(
       String id, StreamOwnership row, boolean olderReleasesMayRun) {
     return olderReleasesMayRun

@@ -16,16 +16,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A writer's cache entry for one stream: its epoch (the number of the writer's period of ownership), its sequence numbers and properties, and a queue that runs operations on the stream one at a time.
+ * A writer's cache entry for one stream: its epoch (the number of the writer's period of
+ * ownership), its sequence numbers and properties, and a queue that runs operations on the stream
+ * one at a time.
  *
- * <p>Each request that could change the stream first marks it as <em>in doubt</em>, and only a certain outcome removes the mark. So safety needs no failure handling: after any failure the stream stays in doubt, and accepts no write until the writer has claimed it again, with a new epoch.
+ * <p>Each request that could change the stream first marks it as <em>in doubt</em>, and only a
+ * certain outcome removes the mark. So safety needs no failure handling: after any failure the
+ * stream stays in doubt, and accepts no write until the writer has claimed it again, with a new
+ * epoch.
+ *
  * <ul>
- * <li>{@code UNKNOWN} → {@code KNOWN}: {@link #foundNew}, {@link #foundOwned}. Back: {@link #forget}.
- * <li>To {@code IN_DOUBT}: {@link #beginWrite} from {@code KNOWN}, or {@link #beginTakeover}.
- * <li>{@code IN_DOUBT} → {@code KNOWN}: {@link #endWrite}, {@link #endTakeover}.
+ *   <li>{@code UNKNOWN} → {@code KNOWN}: {@link #foundNew}, {@link #foundOwned}. Back: {@link
+ *       #forget}.
+ *   <li>To {@code IN_DOUBT}: {@link #beginWrite} from {@code KNOWN}, or {@link #beginTakeover}.
+ *   <li>{@code IN_DOUBT} → {@code KNOWN}: {@link #endWrite}, {@link #endTakeover}.
  * </ul>
  *
- * <p>Only the running operation uses the fields that are neither guarded nor volatile. The futures that order the operations make its changes visible to the next one.
+ * <p>Only the running operation uses the fields that are neither guarded nor volatile. The futures
+ * that order the operations make its changes visible to the next one.
  */
 final class CachedStream {
   /** Whether {@link #tenure} and {@link #content} can be trusted. */
@@ -51,9 +59,7 @@ final class CachedStream {
 
   private Author lastAuthor = Author.UNKNOWN; // of the same batch
 
-  /**
-   * The result of the last read of the stream while another writer owned it.
-   */
+  /** The result of the last read of the stream while another writer owned it. */
   private ColdStreams.@Nullable End coldEnd;
 
   /** The epoch that this writer's latest takeover was to replace; 0 if there was none. */
@@ -102,9 +108,7 @@ final class CachedStream {
     return know(found, isPurged() ? stored : stored.withPurgedTo(content.purgedTo()));
   }
 
-  /**
-   * Makes the next operation read the stream from storage. A stream in doubt stays in doubt.
-   */
+  /** Makes the next operation read the stream from storage. A stream in doubt stays in doubt. */
   void forget() {
     status = isInDoubt() ? Status.IN_DOUBT : Status.UNKNOWN;
   }
@@ -159,9 +163,7 @@ final class CachedStream {
     return this;
   }
 
-  /**
-   * Records that the rows of all deleted events have been physically removed (purged).
-   */
+  /** Records that the rows of all deleted events have been physically removed (purged). */
   CachedStream purged() {
     content = content.withPurgedTo(content.deletedTo());
     return this;
@@ -231,14 +233,19 @@ final class CachedStream {
   /** Empty if the stream is not in doubt, or if an operation on it waits or runs. */
   synchronized Optional<StreamInDoubt> doubt() {
     return lastOperation.isDone() && isInDoubt()
-        ? Optional.of(new StreamInDoubt(persistenceId, lastOperation)) // tells it from a later doubt
+        ? Optional.of(
+            new StreamInDoubt(persistenceId, lastOperation)) // tells it from a later doubt
         : Optional.empty();
   }
 
   /**
-   * Whether the cache must keep this entry, because storage does not show that a write is in doubt or that a deletion is incomplete.
+   * Whether the cache must keep this entry, because storage does not show that a write is in doubt
+   * or that a deletion is incomplete.
    *
-   * <p>A write in doubt no longer matters once another writer has claimed the stream. Any conditional write of this writer that is still in flight expects an earlier epoch or no owner, and a late bid is ignored. So only a new claim can make this writer the owner again, and a claim uses no cached state.
+   * <p>A write in doubt no longer matters once another writer has claimed the stream. Any
+   * conditional write of this writer that is still in flight expects an earlier epoch or no owner,
+   * and a late bid is ignored. So only a new claim can make this writer the owner again, and a
+   * claim uses no cached state.
    */
   boolean mustBeRemembered() {
     return !isPurged() || (isInDoubt() && !isTakenByOther());

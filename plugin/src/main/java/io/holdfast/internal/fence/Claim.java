@@ -8,43 +8,71 @@ import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StreamTakenException;
-import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogProof;
 import io.holdfast.internal.writerlog.LogProof.PreviousOwner;
 import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.StoredBatch;
+import io.holdfast.internal.writerlog.WriterLog;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Takes a stream over from its previous owner, which may be dead, paused or still writing. The claim needs no answer from that owner. It keeps every event that the owner has acknowledged, and makes sure that the owner's later writes never appear.
+ * Takes a stream over from its previous owner, which may be dead, paused or still writing. The
+ * claim needs no answer from that owner. It keeps every event that the owner has acknowledged, and
+ * makes sure that the owner's later writes never appear.
  *
- * <p>Each period of ownership has a number, the <em>epoch</em>, which is also the write timestamp of its rows. The <em>tail</em> is the stream's last batch, and the <em>head</em> is the sequence number at which an epoch begins.
+ * <p>Each period of ownership has a number, the <em>epoch</em>, which is also the write timestamp
+ * of its rows. The <em>tail</em> is the stream's last batch, and the <em>head</em> is the sequence
+ * number at which an epoch begins.
  *
- * <p>If the owner has shut down gracefully and {@linkplain Sealing sealed} its streams, a plain write, a {@linkplain Bidding bid}, is enough. Otherwise, or if the bid loses, a full claim follows:
+ * <p>If the owner has shut down gracefully and {@linkplain Sealing sealed} its streams, a plain
+ * write, a {@linkplain Bidding bid}, is enough. Otherwise, or if the bid loses, a full claim
+ * follows:
+ *
  * <ol>
- * <li><b>Revoke.</b> Flag the stream's row as contested, so that no further bid can win. Read it again, and send a revocation to each possible owner. This comes first, so that the owner learns of its loss even if the claim stops half-way. A writer that reclaims its own stream revokes itself, too; otherwise direct readers would deliver events that the claim is about to delete.
- * <li><b>Repeat the previous cleanup.</b> If the previous owner has written no row, it may have died before step 5 of its own claim. Delete the leftover rows for it.
- * <li><b>Find the new head.</b> Read every row of the tail. If rows of an acknowledged batch are {@linkplain LostBatches lost}, fail. Any other incomplete batch was never acknowledged, so the head lies before it. The same holds for a batch of an aborted transaction, and the claim aborts an undecided one. Then {@link LogProof} finds the writer log rows that record the stream so far, and the batches that may be in no log. The feed must deliver those rows before this writer's next one, so they become its dependencies, whatever the outcome of step 4.
- * <li><b>Take ownership.</b> Store the new owner, epoch and head with a conditional write. Start over if the revocation is old, or if anything in the row has changed: only the row shows a deletion or a transaction's version check that happened meanwhile.
- * <li><b>Clean up.</b> Delete all older rows after the head, including those still in flight. Finish an interrupted deletion, and record the unlogged batches in this writer's log.
+ *   <li><b>Revoke.</b> Flag the stream's row as contested, so that no further bid can win. Read it
+ *       again, and send a revocation to each possible owner. This comes first, so that the owner
+ *       learns of its loss even if the claim stops half-way. A writer that reclaims its own stream
+ *       revokes itself, too; otherwise direct readers would deliver events that the claim is about
+ *       to delete.
+ *   <li><b>Repeat the previous cleanup.</b> If the previous owner has written no row, it may have
+ *       died before step 5 of its own claim. Delete the leftover rows for it.
+ *   <li><b>Find the new head.</b> Read every row of the tail. If rows of an acknowledged batch are
+ *       {@linkplain LostBatches lost}, fail. Any other incomplete batch was never acknowledged, so
+ *       the head lies before it. The same holds for a batch of an aborted transaction, and the
+ *       claim aborts an undecided one. Then {@link LogProof} finds the writer log rows that record
+ *       the stream so far, and the batches that may be in no log. The feed must deliver those rows
+ *       before this writer's next one, so they become its dependencies, whatever the outcome of
+ *       step 4.
+ *   <li><b>Take ownership.</b> Store the new owner, epoch and head with a conditional write. Start
+ *       over if the revocation is old, or if anything in the row has changed: only the row shows a
+ *       deletion or a transaction's version check that happened meanwhile.
+ *   <li><b>Clean up.</b> Delete all older rows after the head, including those still in flight.
+ *       Finish an interrupted deletion, and record the unlogged batches in this writer's log.
  * </ol>
  *
- * <p>A claim that fails during steps 4 and 5 leaves the stream in doubt. It is then repeated from the beginning, never resumed.
+ * <p>A claim that fails during steps 4 and 5 leaves the stream in doubt. It is then repeated from
+ * the beginning, never resumed.
  *
  * <p>A seal does not allow a bid if:
+ *
  * <ul>
- * <li>it lists the stream as in doubt, or was stored with the feed off while the claimer has it on;
- * <li>the stream's row is contested, has several bids, or was created by a writer that stored no batch;
- * <li>the claimer has the stream in doubt, or a deletion was interrupted;
- * <li>the tail is incomplete, has another epoch than the row, or belongs to a transaction that is not committed;
- * <li>the last row of the sealed log is missing, or the claimer is {@code holdfast repair}. After a restore, the tables may contradict a seal.
+ *   <li>it lists the stream as in doubt, or was stored with the feed off while the claimer has it
+ *       on;
+ *   <li>the stream's row is contested, has several bids, or was created by a writer that stored no
+ *       batch;
+ *   <li>the claimer has the stream in doubt, or a deletion was interrupted;
+ *   <li>the tail is incomplete, has another epoch than the row, or belongs to a transaction that is
+ *       not committed;
+ *   <li>the last row of the sealed log is missing, or the claimer is {@code holdfast repair}. After
+ *       a restore, the tables may contradict a seal.
  * </ul>
  *
- * <p>A node hands its shards over before it ends its writer, so an owner that is still stopping has no seal. Nor do the temporary writers of sweeps and of {@code Cleanup}.
+ * <p>A node hands its shards over before it ends its writer, so an owner that is still stopping has
+ * no seal. Nor do the temporary writers of sweeps and of {@code Cleanup}.
  */
 final class Claim {
   private static final int MAX_ATTEMPTS = 10;
@@ -108,9 +136,7 @@ final class Claim {
                     stream.persistenceId, previous, clocks.nanosSince(began), failure));
   }
 
-  /**
-   * The cheap way. A sealed owner writes no more, and has logged all its batches.
-   */
+  /** The cheap way. A sealed owner writes no more, and has logged all its batches. */
   private CompletionStage<CachedStream> bid(CachedStream stream, ColdStreams.SealedEnd end) {
     StreamOwnership previous = end.row();
     long epoch = epochs.next(previous.epoch());
@@ -171,7 +197,8 @@ final class Claim {
   }
 
   /**
-   * Aborts a transaction that has checked the stream's version, unless it is decided. It must not commit after the stream has changed.
+   * Aborts a transaction that has checked the stream's version, unless it is decided. It must not
+   * commit after the stream has changed.
    */
   private CompletionStage<Void> decideCheckingTransaction(StreamOwnership previous) {
     UUID transaction = previous.checkedBy();
@@ -223,7 +250,8 @@ final class Claim {
   }
 
   /**
-   * If the last batch belongs to a transaction, gets its stored decision, or aborts it. All participants must follow that one decision. Returns the batch, or empty after an abort.
+   * If the last batch belongs to a transaction, gets its stored decision, or aborts it. All
+   * participants must follow that one decision. Returns the batch, or empty after an abort.
    */
   private CompletionStage<Optional<StoredBatch>> decided(Optional<StoredBatch> batch) {
     UUID transaction = batch.isPresent() ? batch.get().transaction() : null;

@@ -16,18 +16,23 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the version of a <em>cold stream</em>, one that another writer wrote last, without taking it over. After a restart all streams are cold, and a takeover for each query would be costly. Writes nothing. Thread-safe.
+ * Reads the version of a <em>cold stream</em>, one that another writer wrote last, without taking
+ * it over. After a restart all streams are cold, and a takeover for each query would be costly.
+ * Writes nothing. Thread-safe.
  *
- * <p>The difficulty is the stream's last batch, the <em>tail</em>, which a concurrent takeover may still delete. {@link LastBatch} has the rule that proves it <em>settled</em>, which means final. If the proof fails, the result is empty, and the caller must claim the stream.
+ * <p>The difficulty is the stream's last batch, the <em>tail</em>, which a concurrent takeover may
+ * still delete. {@link LastBatch} has the rule that proves it <em>settled</em>, which means final.
+ * If the proof fails, the result is empty, and the caller must claim the stream.
+ *
  * <ul>
- * <li>A query calls {@link #read}. The result is cached, so that {@link #readAgain} need only check that nothing has changed.
- * <li>A claim calls {@link #findSealedEnd}. A {@linkplain Sealing seal} records that the owner has shut down gracefully, which allows a cheap takeover. It is read before the tail.
+ *   <li>A query calls {@link #read}. The result is cached, so that {@link #readAgain} need only
+ *       check that nothing has changed.
+ *   <li>A claim calls {@link #findSealedEnd}. A {@linkplain Sealing seal} records that the owner
+ *       has shut down gracefully, which allows a cheap takeover. It is read before the tail.
  * </ul>
  */
 final class ColdStreams {
-  /**
-   * The last settled sequence number of a stream, and the stream's row at that time.
-   */
+  /** The last settled sequence number of a stream, and the stream's row at that time. */
   sealed interface End {
     StreamOwnership row();
 
@@ -39,14 +44,14 @@ final class ColdStreams {
     }
   }
 
-  /**
-   * The owner may still be running, and may append more.
-   */
+  /** The owner may still be running, and may append more. */
   record OpenEnd(StreamOwnership row, long head) implements End {}
 
   /**
    * The owner has shut down, so nothing is appended until the row changes.
-   * @param after a position for each writer log. A feed reader that has reached them has the whole stream
+   *
+   * @param after a position for each writer log. A feed reader that has reached them has the whole
+   *     stream
    */
   record SealedEnd(StreamOwnership row, long head, Map<UUID, Long> after) implements End {}
 
@@ -134,7 +139,8 @@ final class ColdStreams {
   }
 
   /**
-   * Runs the checks in parallel. That is safe for a sealed owner, whose batches were all acknowledged before the tail was read.
+   * Runs the checks in parallel. That is safe for a sealed owner, whose batches were all
+   * acknowledged before the tail was read.
    */
   private CompletionStage<Boolean> checkSideBySide(
       CachedStream stream, Tail tail, SealedEnd end, Preview preview) {

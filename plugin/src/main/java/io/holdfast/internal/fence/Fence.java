@@ -17,11 +17,19 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Checks that this writer still owns a stream, before it acknowledges a write or answers a query. The check is one plain read, the <em>fence read</em>, so that a write needs no conditional statement. Thread-safe.
+ * Checks that this writer still owns a stream, before it acknowledges a write or answers a query.
+ * The check is one plain read, the <em>fence read</em>, so that a write needs no conditional
+ * statement. Thread-safe.
  *
- * <p>A writer that takes a stream over first puts a revocation into the owner's inbox, a partition in Cassandra, and only then reads the stream's last batch. The owner does the opposite: it first stores its batch, and then reads its inbox. If it finds no revocation, any new owner will see the batch and keep it. All waiting operations share one read, which begins after the last of them arrived.
+ * <p>A writer that takes a stream over first puts a revocation into the owner's inbox, a partition
+ * in Cassandra, and only then reads the stream's last batch. The owner does the opposite: it first
+ * stores its batch, and then reads its inbox. If it finds no revocation, any new owner will see the
+ * batch and keep it. All waiting operations share one read, which begins after the last of them
+ * arrived.
  *
- * <p>Revocations expire after {@link Revocation#RETENTION}. Two rules keep a writer from missing one. An operation that is older than an hour is not confirmed. A writer that has not read its inbox for a day never confirms anything again.
+ * <p>Revocations expire after {@link Revocation#RETENTION}. Two rules keep a writer from missing
+ * one. An operation that is older than an hour is not confirmed. A writer that has not read its
+ * inbox for a day never confirms anything again.
  */
 final class Fence {
   static final Duration MAX_DELAY = Duration.ofHours(1);
@@ -93,7 +101,8 @@ final class Fence {
   }
 
   /**
-   * Checks that other nodes have not taken this writer for dead and begun to {@linkplain LogClosing close its log}, as of the time of the call. Otherwise fails with effect {@code UNKNOWN}.
+   * Checks that other nodes have not taken this writer for dead and begun to {@linkplain LogClosing
+   * close its log}, as of the time of the call. Otherwise fails with effect {@code UNKNOWN}.
    */
   CompletionStage<Void> confirmLog() {
     return StorageException.ofUnknownEffect(noticeReads.join(this))

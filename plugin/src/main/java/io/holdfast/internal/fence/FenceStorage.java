@@ -106,9 +106,9 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
       String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch);
 
   /**
-   * Records a <em>check</em>, if the stream still has the expected epoch: a transaction relies on
-   * the stream's version without appending to it. From then on, {@link #takeOwnership} is refused
-   * to everybody who has read the row before the check.
+   * Records a check, if the stream still has the expected epoch: a transaction relies on the
+   * stream's version without appending to it. From then on, {@link #takeOwnership} is refused to
+   * everybody who has read the row before the check.
    */
   CompletionStage<RowUpdate> recordCheck(
       String persistenceId, UUID transaction, long expectedEpoch);

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  * <ol>
  *   <li>Put a notice into the writer's inbox. Every batch that the writer can still acknowledge is
  *       now stored.
- *   <li>Store the log's present end as its <em>limit</em>. A claim relies only on entries below the
- *       limit, and logs other batches again.
+ *   <li>Store the log's present end as its limit. A claim relies only on entries below the limit,
+ *       and logs other batches again.
  *   <li>Sweep the streams that the writer owns.
  *   <li>Inspect the streams that it has lost. Their claimers may not have adopted its batches yet.
  *   <li>Read the log's end again, and record it. It includes each row that steps 3 and 4, or a

@@ -32,13 +32,12 @@ import java.util.function.Predicate;
  *   <li>The stream's row again, which records each claim and deletion before rows vanish.
  * </ol>
  *
- * <p>If the log does not show the batch's outcome, the loss is only <em>suspected</em>. The batch
- * may be acknowledged. But it may also be a write in flight, of which another program's read has
- * spread half a row. A claim that meets it fails, while one that has read the tail earlier clears
- * it.
+ * <p>If the log does not show the batch's outcome, the loss is only suspected. The batch may be
+ * acknowledged. But it may also be a write in flight, of which another program's read has spread
+ * half a row. A claim that meets it fails, while one that has read the tail earlier clears it.
  *
- * <p>{@link #judge} weighs the first read, and calls {@link #isLost} for the others. A row's
- * <em>header</em> names its batch, writer and log position. Changes nothing. Thread-safe.
+ * <p>{@link #judge} weighs the first read, and calls {@link #isLost} for the others. A row's header
+ * names its batch, writer and log position. Changes nothing. Thread-safe.
  */
 public final class LostBatches {
   /**

@@ -5,9 +5,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Saves a reader a round trip. It passes on the probable result of one {@link Writer#read} while the last check is still in flight, so that the caller can already read the events. Only the stream's running operation uses it.
+ * Saves a reader a round trip. It passes on the probable result of one {@link Writer#read} while
+ * the last check is still in flight, so that the caller can already read the events. Only the
+ * stream's running operation uses it.
  *
- * <p>The caller may use those events only if that same check succeeds, and so confirms the preview. An equal final result is not enough: a takeover may have deleted the last batch, and the new owner may have stored another one with the same versions.
+ * <p>The caller may use those events only if that same check succeeds, and so confirms the preview.
+ * An equal final result is not enough: a takeover may have deleted the last batch, and the new
+ * owner may have stored another one with the same versions.
  */
 public final class Preview {
   private final Consumer<RecoveredStream> onShown;

@@ -13,12 +13,17 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads and cleans up a writer's inbox: the partition into which other writers put a revocation when they take one of its streams over. The inbox also tells when the writer must be replaced, because its log was closed or it has had too many revocations. Thread-safe.
+ * Reads and cleans up a writer's inbox: the partition into which other writers put a revocation
+ * when they take one of its streams over. The inbox also tells when the writer must be replaced,
+ * because its log was closed or it has had too many revocations. Thread-safe.
+ *
  * <ol>
- * <li>Writer B begins to take a stream that this writer owns in epoch 10, and stores a revocation.
- * <li>{@link #read} finds it, and marks the stream as lost, so that its writes fail.
- * <li>The revocation stays while B's takeover is in progress, or if B dies half-way. It warns readers that B may still delete the stream's last batch.
- * <li>{@link #cleanUp} removes it when each stream in it has a later epoch, here one above 10.
+ *   <li>Writer B begins to take a stream that this writer owns in epoch 10, and stores a
+ *       revocation.
+ *   <li>{@link #read} finds it, and marks the stream as lost, so that its writes fail.
+ *   <li>The revocation stays while B's takeover is in progress, or if B dies half-way. It warns
+ *       readers that B may still delete the stream's last batch.
+ *   <li>{@link #cleanUp} removes it when each stream in it has a later epoch, here one above 10.
  * </ol>
  */
 final class RevocationInbox {
@@ -46,7 +51,9 @@ final class RevocationInbox {
   }
 
   /**
-   * Looks only for the notice that this writer's log is being closed. It follows a successful claim, when a full {@link #read} could mark the claimed stream as lost and fail its actor's replay.
+   * Looks only for the notice that this writer's log is being closed. It follows a successful
+   * claim, when a full {@link #read} could mark the claimed stream as lost and fail its actor's
+   * replay.
    */
   CompletionStage<Void> readNotice() {
     return storage
@@ -126,9 +133,7 @@ final class RevocationInbox {
     return new HashMap<>(unclaimed.getOrDefault(revocation, Map.of()));
   }
 
-  /**
-   * Removes a stream from a revocation after its takeover, and lets the cache evict it.
-   */
+  /** Removes a stream from a revocation after its takeover, and lets the cache evict it. */
   private void release(UUID revocation, CachedStream stream, StreamOwnership claimed) {
     boolean mayBeOwnAgain = claimed.names(writer);
     if (!mayBeOwnAgain) {

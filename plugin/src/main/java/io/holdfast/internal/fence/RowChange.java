@@ -15,10 +15,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner's conditional writes to a stream's row. A <em>change</em> deletes events, skips
- * sequence numbers or replaces the properties; a <em>check</em> names a transaction that relies on
- * the stream's version. The stream is in doubt until the row is written. Only then are deleted
- * events <em>purged</em>: removed from storage.
+ * The owner's conditional writes to a stream's row. A change deletes events, skips sequence numbers
+ * or replaces the properties; a check names a transaction that relies on the stream's version. The
+ * stream is in doubt until the row is written. Only then are deleted events <em>purged</em>:
+ * removed from storage.
  *
  * <p>A change or a check keeps the epoch, which is its only condition. Suppose "deleted to 5" times
  * out, its retry succeeds, and "deleted to 9" follows. The first attempt could still arrive, and

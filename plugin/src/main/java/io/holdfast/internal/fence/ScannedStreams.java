@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Tells a scan, which has read the events of many streams already, how far they are settled.
  *
  * <p>{@link LastBatch} demands four reads: the stream's row, its events, the revocations or
- * decisions (the <em>evidence</em>), and the row again. Here each request serves many streams. The
- * events need no second read: rows up to the head were settled before the first read, and an owner
- * never writes other content at one place in one epoch.
+ * decisions (the evidence), and the row again. Here each request serves many streams. The events
+ * need no second read: rows up to the head were settled before the first read, and an owner never
+ * writes other content at one place in one epoch.
  *
  * <p>Only the plain case is decided: the rows have no gap, end with a whole batch, and nobody has
  * claimed the stream meanwhile. In any other, the result is not {@linkplain SettledStream#complete

@@ -6,8 +6,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
-import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.internal.writerlog.Seal;
+import io.holdfast.internal.writerlog.WriterLog;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  *   <li>13, if the tail is incomplete, or its transaction is not committed;
  *   <li>15, if {@link LastBatch} finds no claim, or the log shows the tail as acknowledged;
  *   <li>otherwise 13. The tail is then <em>in doubt</em>, because a claim may keep or clear it. The
- *       result is not <em>complete</em>: the caller must ask again.
+ *       result is not complete: the caller must ask again.
  * </ul>
  *
  * <p>A last batch that has {@linkplain LostBatches lost data} is settled only if it is known to be

@@ -15,11 +15,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams that a writer remembers. A stream is <em>pinned</em>, and always kept, while it has
- * an operation in flight, is half deleted, or is <em>in doubt</em>: a failed write may still
- * arrive. A doubt ends when this writer claims the stream, or learns from its inbox that another
- * one has. Of the other streams, the most recently used are kept, up to a limit. A forgotten stream
- * is read again when it is needed. Thread-safe.
+ * The streams that a writer remembers. A stream is pinned, and always kept, while it has an
+ * operation in flight, is half deleted, or is <em>in doubt</em>: a failed write may still arrive. A
+ * doubt ends when this writer claims the stream, or learns from its inbox that another one has. Of
+ * the other streams, the most recently used are kept, up to a limit. A forgotten stream is read
+ * again when it is needed. Thread-safe.
  */
 final class StreamCache {
   @GuardedBy("this")

@@ -15,16 +15,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a stream's state into a {@link Writer}'s cache, in the cheapest way that the operation allows. The cheap way is a <em>fence read</em>, which checks that no other writer has revoked the cached ownership. The costly way is a {@link Claim}, which takes the stream over.
+ * Loads a stream's state into a {@link Writer}'s cache, in the cheapest way that the operation
+ * allows. The cheap way is a <em>fence read</em>, which checks that no other writer has revoked the
+ * cached ownership. The costly way is a {@link Claim}, which takes the stream over.
+ *
  * <ul>
- * <li>A recovery calls {@link #own}, which tries the fence read, and otherwise claims the stream.
- * <li>A query calls {@link #read}, which does the same, but leaves another writer's stream with that writer if its last batch is final.
- * <li>A write calls {@link #loaded}, which trusts the cache, because the write's own fence read follows. It never takes a stream from another node: the actor's state may be outdated then, so it must recover first.
+ *   <li>A recovery calls {@link #own}, which tries the fence read, and otherwise claims the stream.
+ *   <li>A query calls {@link #read}, which does the same, but leaves another writer's stream with
+ *       that writer if its last batch is final.
+ *   <li>A write calls {@link #loaded}, which trusts the cache, because the write's own fence read
+ *       follows. It never takes a stream from another node: the actor's state may be outdated then,
+ *       so it must recover first.
  * </ul>
  *
- * <p>The cache may evict a stream that the writer still owns. The writer then restores the entry by reads alone, and keeps its epoch, the number of its period of ownership.
+ * <p>The cache may evict a stream that the writer still owns. The writer then restores the entry by
+ * reads alone, and keeps its epoch, the number of its period of ownership.
  *
- * <p>Methods that take a stream must be called from that stream's queue of operations. Their parameter {@code asked} is when the request began; one that is too old is not confirmed. Thread-safe.
+ * <p>Methods that take a stream must be called from that stream's queue of operations. Their
+ * parameter {@code asked} is when the request began; one that is too old is not confirmed.
+ * Thread-safe.
  */
 final class StreamLoader {
   private final FenceStorage<?> storage;
@@ -35,9 +44,7 @@ final class StreamLoader {
   private final Claim claim;
   private final WriterListener listener;
 
-  /**
-   * The loader of the writer that this one replaced. Its streams are taken over when next used.
-   */
+  /** The loader of the writer that this one replaced. Its streams are taken over when next used. */
   private volatile @Nullable StreamLoader predecessor;
 
   StreamLoader(
@@ -73,7 +80,8 @@ final class StreamLoader {
   }
 
   /**
-   * Precedes each operation. If the node has learned of a data loss since the last one (a new <em>era</em>), the cached ownership counts only if the stream's row still has its epoch.
+   * Precedes each operation. If the node has learned of a data loss since the last one (a new
+   * <em>era</em>), the cached ownership counts only if the stream's row still has its epoch.
    */
   CompletionStage<?> admit(CachedStream stream, boolean isWrite) {
     return storage
@@ -123,9 +131,7 @@ final class StreamLoader {
                         .thenCompose(row -> readOrRecover(stream, row, preview)));
   }
 
-  /**
-   * Reads another writer's stream if possible. Recovers an own one, to resolve writes in doubt.
-   */
+  /** Reads another writer's stream if possible. Recovers an own one, to resolve writes in doubt. */
   private CompletionStage<FoundStream> readOrRecover(
       CachedStream stream, Optional<StreamOwnership> row, Preview preview) {
     if (row.isEmpty()) {
@@ -149,9 +155,7 @@ final class StreamLoader {
     return new FoundStream(stream.recovered(), /* isRecovered= */ true);
   }
 
-  /**
-   * Whether a fence read confirms the cached ownership. A new stream has epoch 0, and no owner.
-   */
+  /** Whether a fence read confirms the cached ownership. A new stream has epoch 0, and no owner. */
   private CompletionStage<Boolean> isStillOwned(
       CachedStream stream, Moment asked, Preview preview) {
     return stream.isKnown() && stream.epoch() > 0 && !mustBeClaimed(stream)
@@ -168,7 +172,9 @@ final class StreamLoader {
   }
 
   /**
-   * Like {@link #loadedForWrite}, but rereads a stream that did not exist. Another writer may have created it since, which causes no revocation. A stream in doubt is not reread: this writer's attempt to create it may still be stored.
+   * Like {@link #loadedForWrite}, but rereads a stream that did not exist. Another writer may have
+   * created it since, which causes no revocation. A stream in doubt is not reread: this writer's
+   * attempt to create it may still be stored.
    */
   CompletionStage<CachedStream> reloaded(CachedStream stream) {
     return StorageException.withoutEffect(
@@ -186,9 +192,7 @@ final class StreamLoader {
     return stream.isInDoubt() || (stream.isKnown() && stream.isLost(stream.epoch()));
   }
 
-  /**
-   * Reads the stream's row, ignoring the cache. Only a recovery may claim from another node.
-   */
+  /** Reads the stream's row, ignoring the cache. Only a recovery may claim from another node. */
   private CompletionStage<CachedStream> refresh(CachedStream stream, boolean isRecovery) {
     return storage
         .readOwnership(stream.persistenceId)
@@ -267,7 +271,9 @@ final class StreamLoader {
   }
 
   /**
-   * Restores the state of an evicted stream that this writer still owns. It reads the stream's last batch and then its row again. If the row has changed, it starts over, because that batch may be another writer's, and may not be final.
+   * Restores the state of an evicted stream that this writer still owns. It reads the stream's last
+   * batch and then its row again. If the row has changed, it starts over, because that batch may be
+   * another writer's, and may not be final.
    */
   private CompletionStage<CachedStream> resumeEpoch(
       CachedStream stream, StreamOwnership row, boolean isRecovery) {

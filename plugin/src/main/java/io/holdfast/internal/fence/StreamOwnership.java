@@ -12,20 +12,30 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream's row in the table {@code streams}, which says who may write to the stream. Each period of ownership has a number, the <em>epoch</em>. Immutable.
+ * A stream's row in the table {@code streams}, which says who may write to the stream. Each period
+ * of ownership has a number, the <em>epoch</em>. Immutable.
  *
- * <p>A writer becomes the owner in one of two ways. A conditional write stores it as the owner; the stream is then called claimed. Or, if the stream is new or its owner has shut down gracefully, the writer adds a <em>bid</em> with a plain write, which is cheaper. At most one bid wins, but the row does not show which. Each bid names the epoch that has ended, and only the bids for the latest ended epoch count.
+ * <p>A writer becomes the owner in one of two ways. A conditional write stores it as the owner; the
+ * stream is then called claimed. Or, if the stream is new or its owner has shut down gracefully,
+ * the writer adds a <em>bid</em> with a plain write, which is cheaper. At most one bid wins, but
+ * the row does not show which. Each bid names the epoch that has ended, and only the bids for the
+ * latest ended epoch count.
  *
- * <p>For example, A creates the stream with a bid in epoch 10, and shuts down. B and C both bid for the ended epoch 10, and are the possible {@link #owners} until the next conditional write.
+ * <p>For example, A creates the stream with a bid in epoch 10, and shuts down. B and C both bid for
+ * the ended epoch 10, and are the possible {@link #owners} until the next conditional write.
+ *
  * @param owner the writer that owns the stream; of several bidders, the one with the highest epoch
  * @param epoch the owner's epoch, in microseconds since 1970
  * @param head the highest sequence number when the epoch began; always the end of a batch
  * @param deletedTo events up to this sequence number are deleted; 0 for none
- * @param properties opaque data that the stream's actor keeps with the stream; {@code null} for none
+ * @param properties opaque data that the stream's actor keeps with the stream; {@code null} for
+ *     none
  * @param bids the bids for the latest ended epoch, ascending; empty if the stream is claimed
- * @param checkedBy the last transaction that checked the stream's version without appending; {@code null} for none. Until it is decided, nobody may change the stream
+ * @param checkedBy the last transaction that checked the stream's version without appending; {@code
+ *     null} for none. Until it is decided, nobody may change the stream
  * @param claimedEpoch the epoch that the last conditional write stored; 0 if there was none
- * @param isContested whether a writer has begun a conditional takeover since then, so that no bid can win
+ * @param isContested whether a writer has begun a conditional takeover since then, so that no bid
+ *     can win
  */
 public record StreamOwnership(
     UUID owner,
@@ -37,9 +47,7 @@ public record StreamOwnership(
     @Nullable UUID checkedBy,
     long claimedEpoch,
     boolean isContested) {
-  /**
-   * The value for a row whose column {@code contested} is not set.
-   */
+  /** The value for a row whose column {@code contested} is not set. */
   public static final long NEVER_CONTESTED = -1;
 
   private static final Comparator<Bid> ORDER =
@@ -58,6 +66,7 @@ public record StreamOwnership(
 
   /**
    * Interprets the stored cells. Empty if nobody has begun to create the stream.
+   *
    * @param claimed the cells of conditional writes; {@code null} if there are none
    * @param allBids all bids, including those that created the stream and outdated ones
    * @param contestedIn the latest {@link #claimedEpoch} in which a full claim has begun
@@ -109,9 +118,7 @@ public record StreamOwnership(
         owner, epoch, last.head(), deletedTo, properties, bids, checkedBy, claimedEpoch, false);
   }
 
-  /**
-   * The sequence number up to which this row alone proves the stream's history to be final.
-   */
+  /** The sequence number up to which this row alone proves the stream's history to be final. */
   public long settledTo() {
     return Math.max(head, deletedTo);
   }
@@ -120,9 +127,7 @@ public record StreamOwnership(
     return bids.isEmpty();
   }
 
-  /**
-   * Whether the row has only the bids that created the stream (births), and no later takeover.
-   */
+  /** Whether the row has only the bids that created the stream (births), and no later takeover. */
   public boolean hasOnlyBirths() {
     return !bids.isEmpty() && bids.get(0).isBirth();
   }
@@ -150,7 +155,8 @@ public record StreamOwnership(
   }
 
   /**
-   * Whether the owner of epoch {@code written} is still an owner in a later row. It compares the writers too, because a claim may happen to choose the same epoch as a bid that lost.
+   * Whether the owner of epoch {@code written} is still an owner in a later row. It compares the
+   * writers too, because a claim may happen to choose the same epoch as a bid that lost.
    */
   boolean keepsOwner(long written, StreamOwnership later) {
     return owners().stream()

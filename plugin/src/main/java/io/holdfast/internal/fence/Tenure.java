@@ -6,8 +6,13 @@ import static io.holdfast.internal.errors.Invariant.ONE_OWNER;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A writer's ownership of one stream: the number of this period of ownership (the epoch), and how the writer obtained it. That is either by a conditional write, or by a cheaper plain write, a {@linkplain Bidding bid}. Cassandra's conditions cannot see bids, so the winner of a bid must store itself as the owner before its first conditional write.
- * @param wonRow the stream's row as it was after the winning bid; {@code null} if a conditional write has stored the owner
+ * A writer's ownership of one stream: the number of this period of ownership (the epoch), and how
+ * the writer obtained it. That is either by a conditional write, or by a cheaper plain write, a
+ * {@linkplain Bidding bid}. Cassandra's conditions cannot see bids, so the winner of a bid must
+ * store itself as the owner before its first conditional write.
+ *
+ * @param wonRow the stream's row as it was after the winning bid; {@code null} if a conditional
+ *     write has stored the owner
  */
 record Tenure(long epoch, @Nullable StreamOwnership wonRow) {
   /** The writer has not owned the stream. */

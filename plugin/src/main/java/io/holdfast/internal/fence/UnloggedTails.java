@@ -25,9 +25,9 @@ import java.util.stream.Collectors;
  *
  * <p>Each batch names the position that its writer's log had when it was sent. If that is below the
  * log's latest {@link LogRow#deletableTo}, the writer is done with the batch. Its outcome is then
- * <em>certain</em>: it is logged unless it is recorded as unlogged, which one small read tells.
- * Only for a later batch must a {@link LogProof} search the log. So {@link #withoutLogged} first
- * rules out most streams, and {@link #find} or {@link #proveHead} then examines each of the rest.
+ * certain: it is logged unless it is recorded as unlogged, which one small read tells. Only for a
+ * later batch must a {@link LogProof} search the log. So {@link #withoutLogged} first rules out
+ * most streams, and {@link #find} or {@link #proveHead} then examines each of the rest.
  */
 final class UnloggedTails {
   private final FenceStorage<?> storage;

@@ -9,9 +9,9 @@ import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
-import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogProof;
+import io.holdfast.internal.writerlog.WriterLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,15 +23,27 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes to streams for one journal instance, and makes sure that no two nodes acknowledge conflicting writes. This is the entry point of the fencing protocol. Thread-safe; no method blocks; stages fail with a {@link StorageException}.
+ * Writes to streams for one journal instance, and makes sure that no two nodes acknowledge
+ * conflicting writes. This is the entry point of the fencing protocol. Thread-safe; no method
+ * blocks; stages fail with a {@link StorageException}.
  *
- * <p>A writer writes only to streams that it owns. Each period of ownership has a number, the <em>epoch</em>. To take a stream over, a writer <em>claims</em> it, which revokes the previous owner. After each write, a <em>fence read</em> checks that no revocation has arrived. Each batch is also recorded in the writer's log, from which the feed of all events is read.
+ * <p>A writer writes only to streams that it owns. Each period of ownership has a number, the
+ * <em>epoch</em>. To take a stream over, a writer <em>claims</em> it, which revokes the previous
+ * owner. After each write, a <em>fence read</em> checks that no revocation has arrived. Each batch
+ * is also recorded in the writer's log, from which the feed of all events is read.
  *
- * <p>Operations on one stream run one at a time, in the order of the calls, even across restarts of the stream's actor. Operations on different streams run in parallel, and share fence reads.
+ * <p>Operations on one stream run one at a time, in the order of the calls, even across restarts of
+ * the stream's actor. Operations on different streams run in parallel, and share fence reads.
  *
- * <p>Any failure after a request was sent leaves its stream <em>in doubt</em>. Such a stream accepts no write until a recovery has claimed it with a new epoch, even if this writer still owns it: the lost write may take effect later, and must not collide with a row of the same epoch. A revoked stream is treated the same way.
+ * <p>Any failure after a request was sent leaves its stream <em>in doubt</em>. Such a stream
+ * accepts no write until a recovery has claimed it with a new epoch, even if this writer still owns
+ * it: the lost write may take effect later, and must not collide with a row of the same epoch. A
+ * revoked stream is treated the same way.
  *
- * <p>Before it changes a stream, an operation gets its state from the {@link StreamLoader}. {@code loaded} reads it unless it is cached, and fails if it needs a recovery. {@code loadedForWrite} reports each failure as "nothing stored". {@code reloaded} also rereads a stream that was absent.
+ * <p>Before it changes a stream, an operation gets its state from the {@link StreamLoader}. {@code
+ * loaded} reads it unless it is cached, and fails if it needs a recovery. {@code loadedForWrite}
+ * reports each failure as "nothing stored". {@code reloaded} also rereads a stream that was absent.
+ *
  * @param <R> an event's row, opaque to the protocol
  */
 public final class Writer<R> {
@@ -122,7 +134,9 @@ public final class Writer<R> {
   }
 
   /**
-   * Returns a state that the stream had at some moment during the call, with only settled events. If another writer owns the stream and its last batch is settled, this writes nothing. Otherwise it {@linkplain #recover recovers} the stream.
+   * Returns a state that the stream had at some moment during the call, with only settled events.
+   * If another writer owns the stream and its last batch is settled, this writes nothing. Otherwise
+   * it {@linkplain #recover recovers} the stream.
    */
   public CompletionStage<FoundStream> read(String persistenceId, Preview preview) {
     Moment asked = fence.now();
@@ -145,7 +159,9 @@ public final class Writer<R> {
   }
 
   /**
-   * Completes if this writer owned the stream at some moment after the call, which proves that the actor's state at the time of the call was current. Fails if the stream was lost or must be recovered.
+   * Completes if this writer owned the stream at some moment after the call, which proves that the
+   * actor's state at the time of the call was current. Fails if the stream was lost or must be
+   * recovered.
    */
   public CompletionStage<Void> confirm(String persistenceId) {
     Moment asked = fence.now();
@@ -218,11 +234,17 @@ public final class Writer<R> {
   }
 
   /**
-   * Writes a batch as a participant of a two-phase commit. The stream then waits for the decision, and no other operation on it runs. The stage completes when the transaction is committed and the batch is logged. It fails with effect {@code NONE} if the transaction is aborted.
+   * Writes a batch as a participant of a two-phase commit. The stream then waits for the decision,
+   * and no other operation on it runs. The stage completes when the transaction is committed and
+   * the batch is logged. It fails with effect {@code NONE} if the transaction is aborted.
    *
    * <p>A stream participates in a transaction at most once, so a retry needs a new transaction.
+   *
    * @param part the stream's batch, which names the transaction
-   * @param prepared is called once the batch is certain to survive a commit, whatever happens to this writer. Only then may the transaction be committed. Its stage completes with the decision, or fails if none arrives in time. This writer then aborts the transaction, unless that is already decided
+   * @param prepared is called once the batch is certain to survive a commit, whatever happens to
+   *     this writer. Only then may the transaction be committed. Its stage completes with the
+   *     decision, or fails if none arrives in time. This writer then aborts the transaction, unless
+   *     that is already decided
    */
   public CompletionStage<Void> prepare(
       Batch<R> part, Supplier<CompletionStage<Decision>> prepared) {
@@ -272,7 +294,9 @@ public final class Writer<R> {
   }
 
   /**
-   * Writes a durable state, which is not a stream and has no owner. The write is logged before it is made, so readers of the log learn of it even if this writer dies.
+   * Writes a durable state, which is not a stream and has no owner. The write is logged before it
+   * is made, so readers of the log learn of it even if this writer dies.
+   *
    * @param entry an entry {@linkplain LogEntry#ofState of a state}
    * @param write is called when the entry is stored
    * @return the result of {@code write}; fails with effect {@code NONE} if the write was not made
@@ -334,7 +358,8 @@ public final class Writer<R> {
   }
 
   /**
-   * Advances an empty stream to a sequence number, as if the events up to it had been deleted. This is for copying streams. Fails with effect {@code NONE} if the stream has events.
+   * Advances an empty stream to a sequence number, as if the events up to it had been deleted. This
+   * is for copying streams. Fails with effect {@code NONE} if the stream has events.
    */
   public CompletionStage<RecoveredStream> skipTo(String persistenceId, long sequenceNr) {
     return inOrder(
@@ -381,7 +406,10 @@ public final class Writer<R> {
   }
 
   /**
-   * Records a graceful shutdown, which lets other writers take this one's streams {@linkplain Sealing cheaply}. The log must have {@linkplain #end ended}; the writer need not be retired. Later operations fail with effect {@code NONE}. The stage never fails: claims are safe without a seal.
+   * Records a graceful shutdown, which lets other writers take this one's streams {@linkplain
+   * Sealing cheaply}. The log must have {@linkplain #end ended}; the writer need not be retired.
+   * Later operations fail with effect {@code NONE}. The stage never fails: claims are safe without
+   * a seal.
    */
   public CompletionStage<Void> seal() {
     return sealing.run();
@@ -416,15 +444,14 @@ public final class Writer<R> {
   }
 
   /**
-   * Whether other nodes took this writer for dead and closed its log, so that it can acknowledge nothing more. A new writer must take its place, with this one as its predecessor.
+   * Whether other nodes took this writer for dead and closed its log, so that it can acknowledge
+   * nothing more. A new writer must take its place, with this one as its predecessor.
    */
   public boolean isLogClosed() {
     return fence.isLogClosed();
   }
 
-  /**
-   * Logs settled batches of other writers that no log shows as acknowledged, without a claim.
-   */
+  /** Logs settled batches of other writers that no log shows as acknowledged, without a claim. */
   CompletionStage<Void> logAgain(LogProof.Result proof) {
     log.addDependencies(proof.after());
     return log.adopt(proof.unproved());

@@ -19,8 +19,8 @@ import java.util.TreeMap;
  *
  * <p>A clone has all values of its original. But only the original's table {@code nodes} lists the
  * members that run on it. A member also counts as listed if both reach the same {@linkplain Servers
- * Cassandra process}. It is a <em>miss</em> if a member finds its row, and this node then does not.
- * One miss proves nothing, because the row may have gone in between.
+ * Cassandra process}. It is a miss if a member finds its row, and this node then does not. One miss
+ * proves nothing, because the row may have gone in between.
  */
 final class AgreementRule {
   enum Kind {

@@ -4,7 +4,8 @@
  * Fitness} applies their effects. {@link Agreement} compares the node with the other members of its
  * cluster, and {@link Contact} tells whether it reaches Cassandra.
  *
- * <p><b>Tests.</b> In this package, start with {@code AgreementSearchTest} and {@code CheckTest}. In {@code dev/integration-tests}, see {@code it.fitness}.
+ * <p><b>Tests.</b> In this package, start with {@code AgreementSearchTest} and {@code CheckTest}.
+ * In {@code dev/integration-tests}, see {@code it.fitness}.
  */
 @NullMarked
 package io.holdfast.internal.fitness;

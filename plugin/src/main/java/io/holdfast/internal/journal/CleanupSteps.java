@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The steps of the public {@code Cleanup}, each for one id. <em>Deleted</em> events may stay in the
- * feed for a time. To <em>purge</em> them is to remove their rows. In a dry run, a step only logs
- * its change. Thread-safe.
+ * The steps of the public {@code Cleanup}, each for one id. Deleted events may stay in the feed for
+ * a time. To <em>purge</em> them is to remove their rows. In a dry run, a step only logs its
+ * change. Thread-safe.
  */
 public final class CleanupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(CleanupSteps.class);

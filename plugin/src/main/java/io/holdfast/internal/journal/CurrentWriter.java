@@ -17,18 +17,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the journal's current {@link Writer}, and replaces it when it can no longer be used. A writer is the identity under which this node owns streams. Other nodes take a stream from it by putting a revocation into its inbox, a partition that it reads after each write. Thread-safe.
+ * Holds the journal's current {@link Writer}, and replaces it when it can no longer be used. A
+ * writer is the identity under which this node owns streams. Other nodes take a stream from it by
+ * putting a revocation into its inbox, a partition that it reads after each write. Thread-safe.
  *
  * <p>A writer is replaced in three cases:
+ *
  * <ul>
- * <li>It has not reached Cassandra for a day, and may have missed revocations. It is dropped at once.
- * <li>Its inbox has had 1,000 revocations, whose tombstones slow down each write.
- * <li>Other nodes took it for dead, and closed its writer log.
+ *   <li>It has not reached Cassandra for a day, and may have missed revocations. It is dropped at
+ *       once.
+ *   <li>Its inbox has had 1,000 revocations, whose tombstones slow down each write.
+ *   <li>Other nodes took it for dead, and closed its writer log.
  * </ul>
  *
- * <p>In the last two cases it moves to {@link #former}, finishes its operations in flight, and is then ended: {@link FailedWriteAdoption} completes its log, and resolves its writes of unknown outcome. {@link Writer#close}, by contrast, only stops its retries. The last writer ends with the journal's actor ({@link #stop}) or, earlier, in the {@link StoreShutdown}.
+ * <p>In the last two cases it moves to {@link #former}, finishes its operations in flight, and is
+ * then ended: {@link FailedWriteAdoption} completes its log, and resolves its writes of unknown
+ * outcome. {@link Writer#close}, by contrast, only stops its retries. The last writer ends with the
+ * journal's actor ({@link #stop}) or, earlier, in the {@link StoreShutdown}.
  *
- * <p>The new writer takes each stream over when it is next used. The stream's actor notices nothing if the stream is unchanged and has no write of unknown outcome. Otherwise, or if the writer was replaced twice since the stream's last use, the request fails and the actor recovers.
+ * <p>The new writer takes each stream over when it is next used. The stream's actor notices nothing
+ * if the stream is unchanged and has no write of unknown outcome. Otherwise, or if the writer was
+ * replaced twice since the stream's last use, the request fails and the actor recovers.
  */
 public final class CurrentWriter {
   private static final Logger LOG = LoggerFactory.getLogger(CurrentWriter.class);
@@ -38,9 +47,7 @@ public final class CurrentWriter {
     int inFlight;
     boolean replaced;
 
-    /**
-     * Whether ending the writer has failed, and no other node will clean up after it.
-     */
+    /** Whether ending the writer has failed, and no other node will clean up after it. */
     boolean mustEndAgain;
 
     TrackedWriter(Writer<EventRow> writer) {
@@ -143,7 +150,9 @@ public final class CurrentWriter {
   }
 
   /**
-   * Forgets a writer, even if ending it has failed: its heartbeat stops, and other nodes then scan for its unlogged batches. But if they have already closed its log, that scan is over, so this node must retry.
+   * Forgets a writer, even if ending it has failed: its heartbeat stops, and other nodes then scan
+   * for its unlogged batches. But if they have already closed its log, that scan is over, so this
+   * node must retry.
    */
   private synchronized void forget(TrackedWriter used, @Nullable Throwable failure) {
     used.mustEndAgain = failure != null && used.writer.isLogClosed();
@@ -168,9 +177,7 @@ public final class CurrentWriter {
     return all;
   }
 
-  /**
-   * Call it every few seconds. It sends heartbeats, and resolves writes of unknown outcome.
-   */
+  /** Call it every few seconds. It sends heartbeats, and resolves writes of unknown outcome. */
   public CompletionStage<Void> maintain() {
     retryFailedEnds();
     return use(

@@ -17,7 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The common entry point for writing events, for both the event store and persistent actors. It hands the write to the node's current writer, keeps persistent actors out of the event store's streams, records metrics, and logs writes whose outcome is unknown. Thread-safe.
+ * The common entry point for writing events, for both the event store and persistent actors. It
+ * hands the write to the node's current writer, keeps persistent actors out of the event store's
+ * streams, records metrics, and logs writes whose outcome is unknown. Thread-safe.
  */
 public final class EventWrites {
   public record EventRange(String persistenceId, long first, long last) {}
@@ -39,7 +41,9 @@ public final class EventWrites {
   }
 
   /**
-   * Writes the batches of a plan, whose future completes when the events are serialized. The write is queued for its stream at once, so a later recovery of the actor waits for it. A shutdown of the actor system waits, too.
+   * Writes the batches of a plan, whose future completes when the events are serialized. The write
+   * is queued for its stream at once, so a later recovery of the actor waits for it. A shutdown of
+   * the actor system waits, too.
    */
   public CompletionStage<WritePlan> write(EventRange range, CompletableFuture<WritePlan> plan) {
     Stopwatch stopwatch = Stopwatch.start(measurements, TimedOperation.WRITE);

@@ -14,12 +14,12 @@ import org.slf4j.spi.LoggingEventBuilder;
 import org.slf4j.spi.NOPLoggingEventBuilder;
 
 /**
- * Logs messages for operators about takeovers of streams, writes of unknown outcome and stuck writes. These can come by the thousand, so each kind is limited to a few lines per minute. A failure that is returned to a caller is logged only if it affects others, too. Thread-safe.
+ * Logs messages for operators about takeovers of streams, writes of unknown outcome and stuck
+ * writes. These can come by the thousand, so each kind is limited to a few lines per minute. A
+ * failure that is returned to a caller is logged only if it affects others, too. Thread-safe.
  */
 public final class OperatorLog {
-  /**
-   * The manual documents this logger's name, so it must not change.
-   */
+  /** The manual documents this logger's name, so it must not change. */
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.journal.WriterLog");
 
   private final RateLimitedLog takenOver;

@@ -7,7 +7,9 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal's reply to an {@link OwnerRequest} from a stream's actor. A node owns a stream if it is the only one that may write to it. {@link #correlation} repeats the request's number, so that the actor can ignore replies to requests that it has abandoned.
+ * The journal's reply to an {@link OwnerRequest} from a stream's actor. A node owns a stream if it
+ * is the only one that may write to it. {@link #correlation} repeats the request's number, so that
+ * the actor can ignore replies to requests that it has abandoned.
  */
 public sealed interface OwnerAnswer extends NoSerializationVerificationNeeded {
   long correlation();
@@ -56,7 +58,8 @@ public sealed interface OwnerAnswer extends NoSerializationVerificationNeeded {
   }
 
   /**
-   * The request has failed, for example because another node has taken the stream over. The actor must recover. A {@link StorageException} tells whether the request may have taken effect.
+   * The request has failed, for example because another node has taken the stream over. The actor
+   * must recover. A {@link StorageException} tells whether the request may have taken effect.
    */
   record Failed(long correlation, Throwable cause) implements OwnerAnswer {}
 }

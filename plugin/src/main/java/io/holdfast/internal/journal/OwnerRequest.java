@@ -13,9 +13,13 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 
 /**
- * The messages that a stream's actor sends to the journal {@code holdfast.journal}. They extend Pekko's journal protocol with what the event store needs: recovery without replay, checks of the ownership, and transactions. A node owns a stream if it is the only one that may write to it.
+ * The messages that a stream's actor sends to the journal {@code holdfast.journal}. They extend
+ * Pekko's journal protocol with what the event store needs: recovery without replay, checks of the
+ * ownership, and transactions. A node owns a stream if it is the only one that may write to it.
  *
- * <p>The actor must belong to the journal's actor system, because the messages are not serializable. Requests and writes of one stream are executed in the order in which they are sent. Each request is answered once, with an {@link OwnerAnswer}.
+ * <p>The actor must belong to the journal's actor system, because the messages are not
+ * serializable. Requests and writes of one stream are executed in the order in which they are sent.
+ * Each request is answered once, with an {@link OwnerAnswer}.
  */
 public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
   String persistenceId();
@@ -37,14 +41,14 @@ public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
   }
 
   /**
-   * Asks for the stream's current state without taking ownership. The answer is {@link OwnerAnswer.Seen}. If the state cannot be determined that way, this works like {@link Recover}.
+   * Asks for the stream's current state without taking ownership. The answer is {@link
+   * OwnerAnswer.Seen}. If the state cannot be determined that way, this works like {@link Recover}.
    */
-  record ReadState(String persistenceId, long correlation, PreviewListener preview, ActorRef replyTo)
+  record ReadState(
+      String persistenceId, long correlation, PreviewListener preview, ActorRef replyTo)
       implements OwnerRequest {}
 
-  /**
-   * Gets the probable result of a {@link ReadState} early, and its confirmation, on any thread.
-   */
+  /** Gets the probable result of a {@link ReadState} early, and its confirmation, on any thread. */
   interface PreviewListener {
     void show(OwnerAnswer.State probable);
 
@@ -87,11 +91,17 @@ public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
   }
 
   /**
-   * Makes the stream a participant of a two-phase commit. Later requests of the stream wait until the transaction is decided. After a commit, the answer is {@link OwnerAnswer.Appended}. After an abort, the request fails and nothing is stored. A participant without events gets {@link OwnerAnswer.Confirmed} in both cases.
+   * Makes the stream a participant of a two-phase commit. Later requests of the stream wait until
+   * the transaction is decided. After a commit, the answer is {@link OwnerAnswer.Appended}. After
+   * an abort, the request fails and nothing is stored. A participant without events gets {@link
+   * OwnerAnswer.Confirmed} in both cases.
+   *
    * @param highestSequenceNr the stream's highest sequence number
    * @param events empty if the transaction only depends on that number
    * @param transaction a random id; a stream participates in a transaction at most once
-   * @param prepared is called, on any thread, when this stream is ready to commit. Its stage must complete, and tells whether the transaction is committed. If it fails, the journal aborts the transaction unless that is already decided
+   * @param prepared is called, on any thread, when this stream is ready to commit. Its stage must
+   *     complete, and tells whether the transaction is committed. If it fails, the journal aborts
+   *     the transaction unless that is already decided
    */
   record TakePart(
       String persistenceId,

@@ -25,9 +25,13 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 
 /**
- * Executes the requests that the event store's stream actors send to the journal: recover, read the state, confirm the ownership, append, change, and participate in a transaction. It translates each {@link OwnerRequest} to a call of the node's {@link Writer}, and the result to an {@link OwnerAnswer}. Thread-safe.
+ * Executes the requests that the event store's stream actors send to the journal: recover, read the
+ * state, confirm the ownership, append, change, and participate in a transaction. It translates
+ * each {@link OwnerRequest} to a call of the node's {@link Writer}, and the result to an {@link
+ * OwnerAnswer}. Thread-safe.
  *
- * <p>Requests that write go through {@link CurrentWriter#change}, so that a shutdown waits for them.
+ * <p>Requests that write go through {@link CurrentWriter#change}, so that a shutdown waits for
+ * them.
  */
 public final class OwnerRequests {
   private final CassandraStorage storage;
@@ -168,7 +172,8 @@ public final class OwnerRequests {
   }
 
   /**
-   * Runs the stream's side of a transaction. It bypasses the circuit breaker, because it waits for other streams, whose failures say nothing about Cassandra.
+   * Runs the stream's side of a transaction. It bypasses the circuit breaker, because it waits for
+   * other streams, whose failures say nothing about Cassandra.
    */
   private CompletionStage<OwnerAnswer> takePart(OwnerRequest.TakePart part) {
     UUID transaction = part.transaction();

@@ -51,11 +51,11 @@ import org.slf4j.LoggerFactory;
  *       <em>sweep</em> scans the table {@code streams}, and an {@link Adoption} logs or clears
  *       them.
  *   <li>A batch may reach a quorum late, so further sweeps follow after 3 minutes and 4 hours: the
- *       <em>stages</em> 2 and 3. From stage 2 on, a {@link LogClosing} also ends A's log.
+ *       stages 2 and 3. From stage 2 on, a {@link LogClosing} also ends A's log.
  * </ol>
  *
- * <p>The table is swept in token ranges (<em>parts</em>), in random order, and each finished part
- * is recorded. So nodes share the work, and a later node does not repeat it.
+ * <p>The table is swept in token ranges (parts), in random order, and each finished part is
+ * recorded. So nodes share the work, and a later node does not repeat it.
  */
 public final class StreamSweep {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSweep.class);

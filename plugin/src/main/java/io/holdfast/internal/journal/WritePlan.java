@@ -29,9 +29,13 @@ import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Turns one write request, of a persistent actor or of the event store, into batches for storage. It puts the request's atomic writes into as few batches as the size limits allow, and records for each write whether it is rejected. A write is never split between two batches.
+ * Turns one write request, of a persistent actor or of the event store, into batches for storage.
+ * It puts the request's atomic writes into as few batches as the size limits allow, and records for
+ * each write whether it is rejected. A write is never split between two batches.
  *
- * <p>Rejected events of an actor are replaced with empty rows, <em>fillers</em>, before the actor gets its answer. Suppose that event 7 is rejected, and the actor saves a snapshot at 7. Without a filler, a later event could get the number 7, and the snapshot would hide it.
+ * <p>Rejected events of an actor are replaced with empty rows, <em>fillers</em>, before the actor
+ * gets its answer. Suppose that event 7 is rejected, and the actor saves a snapshot at 7. Without a
+ * filler, a later event could get the number 7, and the snapshot would hide it.
  */
 public final class WritePlan {
   private static final int ROW_OVERHEAD = 128;
@@ -67,7 +71,8 @@ public final class WritePlan {
   }
 
   /**
-   * The same writes, all rejected because the id belongs to the event store. No fillers are written.
+   * The same writes, all rejected because the id belongs to the event store. No fillers are
+   * written.
    */
   WritePlan refused(Exception reason) {
     return new WritePlan(
@@ -172,7 +177,8 @@ public final class WritePlan {
   }
 
   /**
-   * Adds a write to a batch. Throws if it alone exceeds a size limit of the table or the writer log.
+   * Adds a write to a batch. Throws if it alone exceeds a size limit of the table or the writer
+   * log.
    */
   private void checkAndAdd(List<EventRow> rows) {
     EventRow first = rows.get(0);

@@ -24,14 +24,15 @@ import org.apache.pekko.pattern.CircuitBreakerOpenException;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
- * Runs the journal's writes behind a circuit breaker, times them out, and sends their replies to the persistent actors. Thread-safe.
+ * Runs the journal's writes behind a circuit breaker, times them out, and sends their replies to
+ * the persistent actors. Thread-safe.
  *
- * <p>It replaces the handling in Pekko's {@code AsyncWriteJournal}, which sends each reply through the journal's dispatcher and sets a timer for each write. Here the thread that completes a write sends its reply, and a periodic check finds writes that take too long.
+ * <p>It replaces the handling in Pekko's {@code AsyncWriteJournal}, which sends each reply through
+ * the journal's dispatcher and sets a timer for each write. Here the thread that completes a write
+ * sends its reply, and a periodic check finds writes that take too long.
  */
 public final class WriteRequests {
-  /**
-   * The number of lock stripes. Actors with the same stripe may wait for each other briefly.
-   */
+  /** The number of lock stripes. Actors with the same stripe may wait for each other briefly. */
   private static final int ANSWER_LOCKS = 256;
 
   /** A request without an answer yet. */

@@ -20,7 +20,10 @@ public final class WriterEvents implements WriterListener {
   private final BiConsumer<UUID, LogRow> notifier;
 
   public WriterEvents(
-      UUID writer, Measurements measurements, OperatorLog lines, BiConsumer<UUID, LogRow> notifier) {
+      UUID writer,
+      Measurements measurements,
+      OperatorLog lines,
+      BiConsumer<UUID, LogRow> notifier) {
     this.writer = writer;
     this.measurements = measurements;
     this.lines = lines;

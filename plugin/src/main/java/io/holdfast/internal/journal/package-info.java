@@ -5,7 +5,8 @@
  * ActorDeletions}; the streams of the event store use {@code OwnerRequests}. All share the {@code
  * CurrentWriter}, and {@code Maintenance} drives the background work.
  *
- * <p><b>Tests.</b> In this package, start with {@code WritePlanTest} and {@code WriteRequestsTest}. In {@code dev/integration-tests}, see {@code it.journal}.
+ * <p><b>Tests.</b> In this package, start with {@code WritePlanTest} and {@code WriteRequestsTest}.
+ * In {@code dev/integration-tests}, see {@code it.journal}.
  */
 @NullMarked
 package io.holdfast.internal.journal;

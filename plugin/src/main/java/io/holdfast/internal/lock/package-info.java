@@ -10,7 +10,8 @@
  *
  * <p>This package knows neither Cassandra nor Pekko, so its search runs the production code.
  *
- * <p><b>Tests.</b> In this package, start with {@code LockSearchTest}. In {@code modules/cli}, see {@code StoreLockTest}.
+ * <p><b>Tests.</b> In this package, start with {@code LockSearchTest}. In {@code modules/cli}, see
+ * {@code StoreLockTest}.
  */
 @NullMarked
 package io.holdfast.internal.lock;

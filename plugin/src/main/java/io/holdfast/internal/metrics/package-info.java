@@ -2,7 +2,8 @@
 /**
  * Passes measurements to the meter registries that are bound.
  *
- * <p><b>Tests.</b> In this package, start with {@code RecentProblemsTest}. In {@code dev/integration-tests}, see {@code it.monitoring}.
+ * <p><b>Tests.</b> In this package, start with {@code RecentProblemsTest}. In {@code
+ * dev/integration-tests}, see {@code it.monitoring}.
  */
 @NullMarked
 package io.holdfast.internal.metrics;

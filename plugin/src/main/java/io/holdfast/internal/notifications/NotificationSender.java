@@ -25,12 +25,12 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /**
  * Tells the nodes that read the feed that this journal's writer log has grown, so that they need
- * not wait for their next poll. Such a notification, or <em>hint</em>, may be lost without harm.
- * The receivers are registered with Pekko's receptionist.
+ * not wait for their next poll. Such a notification, or hint, may be lost without harm. The
+ * receivers are registered with Pekko's receptionist.
  *
- * <p>A reader can use a row only when it is <em>final</em>: it has no entries, or a later row says
- * which of them were acknowledged. So row 7 with new batches causes no hint by itself, but row 8
- * with their outcome does.
+ * <p>A reader can use a row only when it is final: it has no entries, or a later row says which of
+ * them were acknowledged. So row 7 with new batches causes no hint by itself, but row 8 with their
+ * outcome does.
  *
  * <p>Each hint may cause a read, so hints are spaced by 5 ms for each receiver: some 200 messages a
  * second with up to 20 nodes. With 4 receivers, a row at 0 ms is announced at once, and rows at 3
@@ -104,7 +104,8 @@ public final class NotificationSender extends AbstractBehavior<NotificationSende
         timers ->
             Behaviors.setup(
                 context ->
-                    new NotificationSender(context, timers, LogHint.receivers(keyspace), onReceivers)));
+                    new NotificationSender(
+                        context, timers, LogHint.receivers(keyspace), onReceivers)));
   }
 
   @Override

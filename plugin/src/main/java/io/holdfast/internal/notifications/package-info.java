@@ -4,7 +4,8 @@
  * feed, which otherwise look at intervals. Nothing depends on a notification: if one is lost, late,
  * repeated or wrong, only the time changes at which readers look.
  *
- * <p><b>Tests.</b> In this package, start with {@code LogHintsTest}. In {@code dev/integration-tests}, see {@code it.query.FeedHintsTest}.
+ * <p><b>Tests.</b> In this package, start with {@code LogHintsTest}. In {@code
+ * dev/integration-tests}, see {@code it.query.FeedHintsTest}.
  */
 @NullMarked
 package io.holdfast.internal.notifications;

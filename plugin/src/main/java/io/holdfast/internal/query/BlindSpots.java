@@ -20,9 +20,9 @@ import org.apache.pekko.actor.ActorSystem;
 /**
  * Explains in a subscription's status why it gets no events. An event store {@linkplain
  * RowEvents#takes takes} no rows of persistent actors, and the reverse. So an event store's filter
- * for the category "order" has a <em>blind spot</em> if only actors write such streams. Only the
- * rows show their kind, so this class remembers what this node's readers have met. If they have
- * taken no row, it reads the latest events. Thread-safe.
+ * for the category "order" has a blind spot if only actors write such streams. Only the rows show
+ * their kind, so this class remembers what this node's readers have met. If they have taken no row,
+ * it reads the latest events. Thread-safe.
  */
 final class BlindSpots {
   private static final int LATEST_EVENTS = 100;

@@ -17,9 +17,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Collects the events for one page of a read's result, within the node's memory budget for reads. Their sizes are unknown in advance, so the memory reservation grows with the result.
+ * Collects the events for one page of a read's result, within the node's memory budget for reads.
+ * Their sizes are unknown in advance, so the memory reservation grows with the result.
  *
- * <p>If it cannot grow, the read must not wait while it holds memory, because reads could then deadlock. It drops what it has, waits for a larger reservation, and starts over. With 1 MB collected, it waits for about 4 MB.
+ * <p>If it cannot grow, the read must not wait while it holds memory, because reads could then
+ * deadlock. It drops what it has, waits for a larger reservation, and starts over. With 1 MB
+ * collected, it waits for about 4 MB.
+ *
  * @param open opens a cursor at the first row
  * @param builders makes an empty result
  * @param fullBytes the approximate memory of a full result
@@ -74,7 +78,8 @@ record CollectedRead(
     }
     // Release all and wait for more: up to a full result, but at least 1.5 times as much.
     long grown = Math.max(held + held / 2, Math.min(GROWTH * held, fullBytes));
-    return reservation.reserve(Need.of(forOneRow + grown))
+    return reservation
+        .reserve(Need.of(forOneRow + grown))
         .thenCompose(admitted -> open.get())
         .thenCompose(again -> readOn(again, builders.get(), reservation, /* heldBefore= */ 0));
   }

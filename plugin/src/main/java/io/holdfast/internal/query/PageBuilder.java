@@ -11,7 +11,9 @@ import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 
 /**
- * Builds one page of a read's result. It collects events in the order of reading until the limit of events or bytes is reached, and notes the version at which the next page starts. The first event is always accepted, whatever its size, so that a reader always makes progress. Not thread-safe.
+ * Builds one page of a read's result. It collects events in the order of reading until the limit of
+ * events or bytes is reached, and notes the version at which the next page starts. The first event
+ * is always accepted, whatever its size, so that a reader always makes progress. Not thread-safe.
  */
 public final class PageBuilder {
   private final Range range;
@@ -33,9 +35,7 @@ public final class PageBuilder {
     this.sizeOf = sizeOf;
   }
 
-  /**
-   * Adds the event if it fits. Returns whether the page can take more.
-   */
+  /** Adds the event if it fits. Returns whether the page can take more. */
   public boolean add(VersionedEvent event) {
     long size = sizeOf.applyAsLong(event.event().data());
     if (!events.isEmpty() && bytes + size > maxBytes) {
@@ -60,10 +60,12 @@ public final class PageBuilder {
 
   /**
    * The page, without the events that were deleted during the read.
+   *
    * @param foundDeletedTo events up to here are deleted; 0 for none
    */
   Page build(long foundDeletedTo) {
-    List<VersionedEvent> kept = events.stream().filter(event -> event.version() > foundDeletedTo).toList();
+    List<VersionedEvent> kept =
+        events.stream().filter(event -> event.version() > foundDeletedTo).toList();
     return new Page(kept, continueFrom, foundDeletedTo);
   }
 }

@@ -18,8 +18,12 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts rows of the table {@code events} to events for one kind of reader. The event store and persistent actors share that table but serialize differently, so a reader usually accepts only the rows of one of them.
- * @param actors deserializes the rows of persistent actors; if {@code null}, the reader accepts the event store's rows
+ * Converts rows of the table {@code events} to events for one kind of reader. The event store and
+ * persistent actors share that table but serialize differently, so a reader usually accepts only
+ * the rows of one of them.
+ *
+ * @param actors deserializes the rows of persistent actors; if {@code null}, the reader accepts the
+ *     event store's rows
  * @param takesAll whether it accepts both, with actors' events as raw {@link ActorBytes}
  */
 record RowEvents(@Nullable Actors actors, boolean takesAll) {

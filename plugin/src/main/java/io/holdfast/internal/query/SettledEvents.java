@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * Reads the settled events of one stream without its actor. An event that was emitted always stays
  * in the stream's history. Thread-safe. Each run of a source reads the events again.
  *
- * <p>Each read first finds where the settled events end. That {@link SettledStream} is
- * <em>complete</em>, unless a claim in progress or a suspected loss leaves the last batch
- * unsettled. A suspicion that outlasts the settle timeout is reported as damage.
+ * <p>Each read first finds where the settled events end. That {@link SettledStream} is complete,
+ * unless a claim in progress or a suspected loss leaves the last batch unsettled. A suspicion that
+ * outlasts the settle timeout is reported as damage.
  */
 public final class SettledEvents {
   /** The delay before the next look at a stream that is being claimed. */

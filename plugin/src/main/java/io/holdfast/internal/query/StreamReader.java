@@ -50,9 +50,13 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads stored events directly from Cassandra: ranges of one stream, page by page, and the feed of all streams. It works on any node, and puts no load on the stream's actor. An instance reads either the event store's events or those of persistent actors. Thread-safe.
+ * Reads stored events directly from Cassandra: ranges of one stream, page by page, and the feed of
+ * all streams. It works on any node, and puts no load on the stream's actor. An instance reads
+ * either the event store's events or those of persistent actors. Thread-safe.
  *
- * <p>It must deliver only <em>settled</em> events, which can no longer vanish in a takeover of their stream. So a caller must end its {@link Range} at an acknowledged version. For reads without one, {@link SettledEvents} or the {@link Feed} finds a safe end.
+ * <p>It must deliver only <em>settled</em> events, which can no longer vanish in a takeover of
+ * their stream. So a caller must end its {@link Range} at an acknowledged version. For reads
+ * without one, {@link SettledEvents} or the {@link Feed} finds a safe end.
  */
 public final class StreamReader implements StoredStreams {
   /**
@@ -108,7 +112,8 @@ public final class StreamReader implements StoredStreams {
   }
 
   /**
-   * An event with its version. Only a persistent actor's event has {@code payloads}, which Pekko deserializes asynchronously, and an {@code origin}.
+   * An event with its version. Only a persistent actor's event has {@code payloads}, which Pekko
+   * deserializes asynchronously, and an {@code origin}.
    */
   public record VersionedEvent(
       long version,
@@ -125,7 +130,9 @@ public final class StreamReader implements StoredStreams {
 
   /**
    * Events from the beginning of a range.
-   * @param continueFrom the next {@code fromVersion} (when reading backwards, the next {@code toVersion}); empty if the range has no more events
+   *
+   * @param continueFrom the next {@code fromVersion} (when reading backwards, the next {@code
+   *     toVersion}); empty if the range has no more events
    * @param foundDeletedTo events up to this version were found deleted during the read; 0 for none
    */
   public record Page(List<VersionedEvent> events, OptionalLong continueFrom, long foundDeletedTo) {}
@@ -136,9 +143,7 @@ public final class StreamReader implements StoredStreams {
   /** An event of the feed, with the offset after it. */
   public record FeedItem(String streamId, VersionedEvent event, FeedOffset offset) {}
 
-  /**
-   * Fails a read if the actor system terminates before it has completed.
-   */
+  /** Fails a read if the actor system terminates before it has completed. */
   public interface End {
     <T> CompletableFuture<T> guard(CompletableFuture<T> read);
   }
@@ -158,9 +163,7 @@ public final class StreamReader implements StoredStreams {
     this(system, store, /* end= */ CompletableFuture::toCompletableFuture); // no guard
   }
 
-  /**
-   * A reader whose reads complete even if the actor system terminates, as applications need.
-   */
+  /** A reader whose reads complete even if the actor system terminates, as applications need. */
   public StreamReader(ClassicActorSystemProvider system, String store, End end) {
     this(system, store, end, new RowEvents(/* actors= */ null));
   }
@@ -201,9 +204,7 @@ public final class StreamReader implements StoredStreams {
     return new StreamReader(system, store, end, RowEvents.ofActors(pekko, adapter));
   }
 
-  /**
-   * The stream's range of settled versions, read from storage without asking its actor.
-   */
+  /** The stream's range of settled versions, read from storage without asking its actor. */
   public CompletionStage<Extent> extent(String streamId) {
     return end.guard(
         Stages.on(executor, settled.whole(streamId))
@@ -231,6 +232,7 @@ public final class StreamReader implements StoredStreams {
 
   /**
    * Like {@link #readPage}, but it counts compressed sizes, and has no {@link End} as a guard.
+   *
    * @param maxBytes the maximum size of the events, as {@link EventData#sizeInBytes} counts
    * @return completes on the actor system's dispatcher
    */
@@ -238,9 +240,7 @@ public final class StreamReader implements StoredStreams {
     return collect(streamId, range, limit, maxBytes, EventData::sizeInBytes);
   }
 
-  /**
-   * The first version of the range that may be unexpired, or the version after the range.
-   */
+  /** The first version of the range that may be unexpired, or the version after the range. */
   public CompletionStage<Long> afterExpired(String streamId, Range range) {
     return skipExpired(streamId, range).thenApply(Skipped::next);
   }
@@ -253,7 +253,8 @@ public final class StreamReader implements StoredStreams {
         range.toVersion() > pageSize && range.toVersion() - pageSize >= range.fromVersion();
     return isLong && !range.reverse() && range.oldestMillis() != Long.MIN_VALUE
         ? storage.skipOlder(streamId, range.fromVersion(), range.toVersion(), range.oldestMillis())
-        : CompletableFuture.completedFuture(new Skipped(range.fromVersion(), /* foundDeletedTo= */ 0));
+        : CompletableFuture.completedFuture(
+            new Skipped(range.fromVersion(), /* foundDeletedTo= */ 0));
   }
 
   private CompletionStage<Page> collect(
@@ -265,13 +266,12 @@ public final class StreamReader implements StoredStreams {
                     .thenApply(
                         page ->
                             page.foundDeletedTo() < skipped.foundDeletedTo()
-                                ? new Page(page.events(), page.continueFrom(), skipped.foundDeletedTo())
+                                ? new Page(
+                                    page.events(), page.continueFrom(), skipped.foundDeletedTo())
                                 : page));
   }
 
-  /**
-   * Collects one page within the node's memory budget for reads.
-   */
+  /** Collects one page within the node's memory budget for reads. */
   private CompletionStage<Page> fill(
       String streamId, Range range, int limit, long maxBytes, ToLongFunction<EventData> sizeOf) {
     long memoryOfFullPage = PageSize.held(/* rows= */ 1, Math.min(maxBytes, Integer.MAX_VALUE));
@@ -298,9 +298,7 @@ public final class StreamReader implements StoredStreams {
         .thenCompose(unvisitedTo -> visitWhole(streamId, fromVersion, unvisitedTo, visitor));
   }
 
-  /**
-   * Continues with whole rows where outlines are unavailable, as in old rows. Fails at a gap.
-   */
+  /** Continues with whole rows where outlines are unavailable, as in old rows. Fails at a gap. */
   private CompletionStage<Void> visitWhole(
       String streamId, long from, long to, EventOutlines.Visitor visitor) {
     if (to < from) { // A finished visit passes 0.
@@ -338,9 +336,7 @@ public final class StreamReader implements StoredStreams {
     return rows.stream().map(decoder::of).toList();
   }
 
-  /**
-   * Follows a stream without asking its actor. Events are held back until they are settled.
-   */
+  /** Follows a stream without asking its actor. Events are held back until they are settled. */
   @Override
   public Source<VersionedEvent, NotUsed> live(
       String streamId, Supplier<CompletionStage<Long>> fromVersion) {

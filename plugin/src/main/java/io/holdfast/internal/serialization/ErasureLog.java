@@ -34,7 +34,7 @@ import org.apache.pekko.util.ByteString;
  *
  * <p>Concurrent erasures share a round, which writes its entries side by side. If it fails, 7 may
  * exist without 6. A reader that passed 6 would miss the subject that takes this number later. So
- * <em>a number is stored in another row only when all entries up to it exist.</em> That includes
+ * <b>a number is stored in another row only when all entries up to it exist.</b> That includes
  * {@code of:anna}, because a retry raises {@code last} to it.
  */
 public final class ErasureLog {

@@ -3,7 +3,9 @@
  * Reads the configuration and refuses wrong values. The message names the path and the allowed
  * range.
  *
- * <p><b>Tests.</b> In this package, start with {@code SectionTest}, {@code FormerSettingsTest} and {@code ReleasedSettingsTest}. Elsewhere in this module, see {@code io.holdfast.ReferenceConfigTest}.
+ * <p><b>Tests.</b> In this package, start with {@code SectionTest}, {@code FormerSettingsTest} and
+ * {@code ReleasedSettingsTest}. Elsewhere in this module, see {@code
+ * io.holdfast.ReferenceConfigTest}.
  */
 @NullMarked
 package io.holdfast.internal.settings;

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable subscriptions in a store's keyspace. {@link WayBack} keeps their rows readable for
- * earlier releases: it refuses a write, or gives a <em>portable</em> offset that they can parse. A
- * subscription is <em>in service</em> unless it is being deleted or renamed. Thread-safe.
+ * earlier releases: it refuses a write, or gives a portable offset that they can parse. A
+ * subscription is in service unless it is being deleted or renamed. Thread-safe.
  */
 public final class CassandraSubscriptions implements SubscriptionStore {
   private final CassandraStorage storage;

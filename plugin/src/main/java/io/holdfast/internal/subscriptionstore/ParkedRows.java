@@ -37,8 +37,8 @@ import java.util.stream.Stream;
  *
  * <p>The sign of {@code attempts} tells a row's state. If positive, the row waits for an operator.
  * With 0, its event has not failed, and waits for another event, a build or a replay. With -n, it
- * has failed n times, and is still <em>retried</em> (set aside). Users see neither such a row nor
- * the rows behind it as parked.
+ * has failed n times, and is still retried (set aside). Users see neither such a row nor the rows
+ * behind it as parked.
  *
  * @param definition the present one, or an earlier one. Listings use its number of instances
  * @param confirmName fails if the subscription is deleted or renamed. It follows each read and each

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * The stored state of durable subscriptions to the feed: their definitions, the progress of their
  * instances, and their parked events. For Holdfast's own packages. Thread-safe; no method blocks.
  *
- * <p>Each instance has a row. Its <em>owner</em> is the id of the run that has {@linkplain #take
- * taken} it last.
+ * <p>Each instance has a row. Its owner is the id of the run that has {@linkplain #take taken} it
+ * last.
  *
  * <p>Stages fail if storage fails. {@link #mayHaveTakenEffect} tells whether a failed change may
  * still have been stored.

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  *
  * <p>{@link CassandraSubscriptions} asks before it writes. For example, an upcaster splits an event
  * into three parts, and two are handled. A release for schema version 7 cannot parse that offset
- * <em>within an event</em>. So the offset before it is stored, and a restart repeats two parts.
+ * within an event. So the offset before it is stored, and a restart repeats two parts.
  */
 final class WayBack {
   private final CassandraStorage storage;

@@ -23,8 +23,7 @@ import java.util.function.Supplier;
  * and the list ends at 7:
  *
  * <ol>
- *   <li>Each becomes a <em>candidate</em> for number 8, with a plain write, and polls the
- *       candidates.
+ *   <li>Each becomes a candidate for number 8, with a plain write, and polls the candidates.
  *   <li>When no further ones come, the earliest, A, enters all as 8–10 with one conditional write.
  *   <li>B and C find 8 taken, and find themselves in the list. Had A died, B would have stepped in.
  * </ol>

@@ -15,8 +15,8 @@ import java.util.stream.LongStream;
  * Reads old entries of the list of writers on demand. {@link KnownWriters} begins with a summary,
  * which leaves finished writers out, but a reader with an old offset needs them. Thread-safe.
  *
- * <p>For example, the summary has writers 870 and 900, so the list is <em>complete from</em> 900.
- * An offset that names writer 850 adds the missing entries of 850–899 to {@code known}.
+ * <p>For example, the summary has writers 870 and 900, so the list is complete from 900. An offset
+ * that names writer 850 adds the missing entries of 850–899 to {@code known}.
  */
 public record EarlierWriters(WriterStorage storage, KnownWriters known) {
 

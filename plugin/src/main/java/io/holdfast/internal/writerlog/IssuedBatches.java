@@ -15,16 +15,19 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the batches whose writes have started but have no known outcome, so that retention does not delete the writer log rows that they may need. Thread-safe.
+ * Tracks the batches whose writes have started but have no known outcome, so that retention does
+ * not delete the writer log rows that they may need. Thread-safe.
  *
- * <p>Each batch stores the log's next position at its start, say 40. A later owner of the stream searches the log for the batch from row 40 on, and assumes that it was logged if that row has been deleted. So row 40 must stay until the batch is acknowledged or certainly not stored. After a timeout neither is known, and the row stays until {@link #recordFailed} has recorded the batch as unlogged.
+ * <p>Each batch stores the log's next position at its start, say 40. A later owner of the stream
+ * searches the log for the batch from row 40 on, and assumes that it was logged if that row has
+ * been deleted. So row 40 must stay until the batch is acknowledged or certainly not stored. After
+ * a timeout neither is known, and the row stays until {@link #recordFailed} has recorded the batch
+ * as unlogged.
  */
 final class IssuedBatches {
   private final WriterStorage storage;
 
-  /**
-   * The number of tracked batches for each log position.
-   */
+  /** The number of tracked batches for each log position. */
   @GuardedBy("this")
   private final TreeMap<Long, Integer> positions = new TreeMap<>();
 
@@ -94,9 +97,7 @@ final class IssuedBatches {
     }
   }
 
-  /**
-   * The model-checking tests compare states by this string.
-   */
+  /** The model-checking tests compare states by this string. */
   @Override
   public synchronized String toString() {
     return positions.toString() + failed + recording;

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 /**
  * The list of all writers, as far as it has been read. It only grows. Thread-safe.
  *
- * <p>A writer is <em>living</em> until its log ends, and <em>finished</em> once it also needs no
- * more sweep. A node begins with a stored <em>summary</em>: the entry that was the last one then,
- * and all unfinished ones before it. {@link EarlierWriters} reads the others on demand.
+ * <p>A writer is living until its log ends, and finished once it also needs no more sweep. A node
+ * begins with a stored <em>summary</em>: the entry that was the last one then, and all unfinished
+ * ones before it. {@link EarlierWriters} reads the others on demand.
  */
 public final class KnownWriters {
   private final Map<Long, RegisteredWriter> byNumber = new ConcurrentHashMap<>();

@@ -5,9 +5,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of one batch of events in a writer log. It does not contain the events. It tells readers of the feed where to find them, and has their types and tags, so that readers can filter first. An entry can also stand for a {@linkplain #ofState write of a durable state}, which has no events.
+ * The record of one batch of events in a writer log. It does not contain the events. It tells
+ * readers of the feed where to find them, and has their types and tags, so that readers can filter
+ * first. An entry can also stand for a {@linkplain #ofState write of a durable state}, which has no
+ * events.
+ *
  * @param epoch the writer's period of ownership of the stream, in which it wrote the batch
- * @param copy where a {@linkplain BatchCopy copy} of the batch is stored for faster reading; {@code null} if it has none. The copy may not be there yet, or may be lost or removed
+ * @param copy where a {@linkplain BatchCopy copy} of the batch is stored for faster reading; {@code
+ *     null} if it has none. The copy may not be there yet, or may be lost or removed
  */
 public record LogEntry(
     String persistenceId,

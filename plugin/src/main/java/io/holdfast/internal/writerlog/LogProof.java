@@ -12,11 +12,11 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Finds out, for the claimer of a stream, which batches at the stream's end are in a log that
- * readers will read. The search goes back from the tail, batch by batch, to one that is <em>proved
- * logged</em>: its writer's log has an entry for it, which a later row shows as acknowledged. A
- * reader that has read the entry has received the whole stream up to that batch, because its writer
- * made the same search when it took the stream. All later batches are <em>unproved</em>. There are
- * at most two of them, unless claims were retried.
+ * readers will read. The search goes back from the tail, batch by batch, to one that is proved
+ * logged: its writer's log has an entry for it, which a later row shows as acknowledged. A reader
+ * that has read the entry has received the whole stream up to that batch, because its writer made
+ * the same search when it took the stream. All later batches are unproved. There are at most two of
+ * them, unless claims were retried.
  *
  * <p>For example, A logs event 4 in row 7. Row 8 shows it as acknowledged, and logs event 5. Then A
  * dies. The result is {@code after = {A: 8}}, with event 5 unproved. The claimer <em>adopts</em>
@@ -100,9 +100,9 @@ public final class LogProof {
   }
 
   /**
-   * If a log is being closed, readers may never take its rows from the <em>limit</em> on, so these
-   * prove nothing. A batch after the head needs no check: its writer still owns the stream, and a
-   * closing sweeps such streams before it records the log's end.
+   * If a log is being closed, readers may never take its rows from the limit on, so these prove
+   * nothing. A batch after the head needs no check: its writer still owns the stream, and a closing
+   * sweeps such streams before it records the log's end.
    */
   private CompletionStage<Result> checkLimit(
       PreviousOwner previous,

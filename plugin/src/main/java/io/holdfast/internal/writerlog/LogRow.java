@@ -9,17 +9,26 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of one writer's log, from which the feed is read. Each entry stands for a batch of events. The batch is already stored, unless it is a single event, which may still be in flight.
+ * A row of one writer's log, from which the feed is read. Each entry stands for a batch of events.
+ * The batch is already stored, unless it is a single event, which may still be in flight.
  *
- * <p>When the row is written, it is not yet known whether its batches will be acknowledged. A later row says so, in {@code settledTo} and {@code voided}, and readers wait for that. A row without entries needs no later row.
+ * <p>When the row is written, it is not yet known whether its batches will be acknowledged. A later
+ * row says so, in {@code settledTo} and {@code voided}, and readers wait for that. A row without
+ * entries needs no later row.
+ *
  * @param position 1, 2, 3, … without gaps
  * @param entries the batches that this row records
  * @param settledTo the outcomes of all rows below this position are in this row or an earlier one
- * @param voided the entries of earlier rows that were not acknowledged: their indexes, by row position
- * @param after for other writers' logs, the position that a reader must reach before it takes this row
- * @param adopted a previous owner's batches that are logged again after a takeover, oldest first; only in a row without entries
- * @param deletableTo {@link LogDeletion} may delete the rows below this position; 0 in rows of earlier releases
- * @param loggedAt when the row was made, by its writer's clock but never before the previous row; searches by time and retention use it
+ * @param voided the entries of earlier rows that were not acknowledged: their indexes, by row
+ *     position
+ * @param after for other writers' logs, the position that a reader must reach before it takes this
+ *     row
+ * @param adopted a previous owner's batches that are logged again after a takeover, oldest first;
+ *     only in a row without entries
+ * @param deletableTo {@link LogDeletion} may delete the rows below this position; 0 in rows of
+ *     earlier releases
+ * @param loggedAt when the row was made, by its writer's clock but never before the previous row;
+ *     searches by time and retention use it
  */
 public record LogRow(
     long position,
@@ -51,7 +60,8 @@ public record LogRow(
   }
 
   /**
-   * Whether this may be a placeholder that a repair wrote for a lost row. Such a row is empty, and either repeats the previous row's values or has no time.
+   * Whether this may be a placeholder that a repair wrote for a lost row. Such a row is empty, and
+   * either repeats the previous row's values or has no time.
    */
   public boolean mayBeFilled(@Nullable LogRow previous) {
     boolean repeats =

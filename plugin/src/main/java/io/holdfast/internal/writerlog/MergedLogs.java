@@ -21,15 +21,24 @@ import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 
 /**
- * Merges the logs of all writers into one sequence of rows, in which each stream's batches are in order and none is missing. It only buffers and orders rows; its caller reads them. Not thread-safe.
+ * Merges the logs of all writers into one sequence of rows, in which each stream's batches are in
+ * order and none is missing. It only buffers and orders rows; its caller reads them. Not
+ * thread-safe.
  *
- * <p>The rows of each log are taken in the order of their positions, and each must meet two conditions:
+ * <p>The rows of each log are taken in the order of their positions, and each must meet two
+ * conditions:
+ *
  * <ul>
- * <li>It is final: it has no entries, or a later row has said which of them failed and are <em>void</em>. If no later row comes, {@link #undecided} returns the row, so that the caller can find the outcomes by other means.
- * <li>Its dependencies are met. If B has taken a stream over from A, B's row with {@code after = {A: 8}} is taken only after A's row 7.
+ *   <li>It is final: it has no entries, or a later row has said which of them failed and are
+ *       <em>void</em>. If no later row comes, {@link #undecided} returns the row, so that the
+ *       caller can find the outcomes by other means.
+ *   <li>Its dependencies are met. If B has taken a stream over from A, B's row with {@code after =
+ *       {A: 8}} is taken only after A's row 7.
  * </ul>
  *
- * <p>Among the rows that may be taken, the one with the earliest timestamp goes first. Clocks thus affect only the order between streams, not correctness. An unacknowledged batch is in the sequence only if a takeover has kept it in its stream.
+ * <p>Among the rows that may be taken, the one with the earliest timestamp goes first. Clocks thus
+ * affect only the order between streams, not correctness. An unacknowledged batch is in the
+ * sequence only if a takeover has kept it in its stream.
  */
 public final class MergedLogs {
   /** A row that was taken, with the indexes of its void entries, and the position after it. */
@@ -139,7 +148,8 @@ public final class MergedLogs {
   }
 
   /**
-   * Skips to a position, by adding one empty row with these dependencies in place of all rows before it. The log must have no buffered rows.
+   * Skips to a position, by adding one empty row with these dependencies in place of all rows
+   * before it. The log must have no buffered rows.
    */
   public void skip(UUID writer, long to, Map<UUID, Long> after) {
     Log log = log(writer);

@@ -12,11 +12,16 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Builds the next row of a writer's log. Besides its own batches, each row publishes two things for the feed's readers, which this class collects between rows. Not thread-safe.
+ * Builds the next row of a writer's log. Besides its own batches, each row publishes two things for
+ * the feed's readers, which this class collects between rows. Not thread-safe.
  *
- * <p><b>Outcomes of earlier rows.</b> A batch is logged before its outcome is known. The batches in rows below {@code decidedTo} are acknowledged, except those in {@code voided}. If the second batch of row 7 fails, row 8 has {@code voided = {7: [1]}}.
+ * <p><b>Outcomes of earlier rows.</b> A batch is logged before its outcome is known. The batches in
+ * rows below {@code decidedTo} are acknowledged, except those in {@code voided}. If the second
+ * batch of row 7 fails, row 8 has {@code voided = {7: [1]}}.
  *
- * <p><b>Dependencies on other logs.</b> {@code after} says how far readers must first read other writers' logs, which keeps each stream in order. After taking over a stream whose last batch is in row 40 of log B, it is {@code {B: 41}}.
+ * <p><b>Dependencies on other logs.</b> {@code after} says how far readers must first read other
+ * writers' logs, which keeps each stream in order. After taking over a stream whose last batch is
+ * in row 40 of log B, it is {@code {B: 41}}.
  */
 final class NextRow {
 
@@ -40,9 +45,7 @@ final class NextRow {
     return position;
   }
 
-  /**
-   * Advances the log's time to {@code now}, unless the clock has gone back, and returns it.
-   */
+  /** Advances the log's time to {@code now}, unless the clock has gone back, and returns it. */
   Instant advanceTime(Instant now) {
     loggedAt = now.isBefore(loggedAt) ? loggedAt : now;
     return loggedAt;

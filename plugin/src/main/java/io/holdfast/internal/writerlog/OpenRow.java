@@ -11,9 +11,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a row of the writer log from when it is sent until each of its batches is acknowledged or has failed. The row is then called decided. The next row publishes the indexes of the failed batches, {@code voided}, so that readers of the feed skip them.
+ * Tracks a row of the writer log from when it is sent until each of its batches is acknowledged or
+ * has failed. The row is then called decided. The next row publishes the indexes of the failed
+ * batches, {@code voided}, so that readers of the feed skip them.
  *
- * <p>A batch can be acknowledged only once this row and all earlier ones are stored, because readers stop at a gap. The lock of the {@link WriterLog} guards this object.
+ * <p>A batch can be acknowledged only once this row and all earlier ones are stored, because
+ * readers stop at a gap. The lock of the {@link WriterLog} guards this object.
  */
 final class OpenRow {
   LogRow row;
@@ -41,9 +44,7 @@ final class OpenRow {
     this.undecided = waiting.size();
   }
 
-  /**
-   * The batches that were logged in parallel with their events, which are not stored yet.
-   */
+  /** The batches that were logged in parallel with their events, which are not stored yet. */
   List<PendingBatch> awaitingRows() {
     return waiting.stream().filter(one -> one.awaitsRows && !one.decided).toList();
   }
@@ -67,7 +68,9 @@ final class OpenRow {
   }
 
   /**
-   * Records a failed attempt to store the row. If no attempt can have taken effect, as when the row is too large or replicas are down, this empties the row and returns true. Its batches then fail. Their events are stored, and the next takeover of their streams logs them.
+   * Records a failed attempt to store the row. If no attempt can have taken effect, as when the row
+   * is too large or replicas are down, this empties the row and returns true. Its batches then
+   * fail. Their events are stored, and the next takeover of their streams logs them.
    */
   boolean replaceIfRefused(Throwable failure) {
     perhapsStored |= !StorageException.hasNoEffect(failure);
@@ -79,9 +82,7 @@ final class OpenRow {
     return true;
   }
 
-  /**
-   * The model-checking tests compare states by this string. It omits {@code deletableTo}.
-   */
+  /** The model-checking tests compare states by this string. It omits {@code deletableTo}. */
   @Override
   public String toString() {
     StringBuilder state = new StringBuilder();

@@ -9,11 +9,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch of events that waits to be recorded in the writer log and acknowledged. The lock of the {@link WriterLog} guards it.
+ * A batch of events that waits to be recorded in the writer log and acknowledged. The lock of the
+ * {@link WriterLog} guards it.
  *
- * <p>It first waits for a log {@code row}. It is acknowledged when that row and all earlier ones are stored, and a fence read has confirmed that the writer still owns the stream. If it fails first, its entry becomes void, so that readers skip it. Either outcome makes it {@code decided}.
+ * <p>It first waits for a log {@code row}. It is acknowledged when that row and all earlier ones
+ * are stored, and a fence read has confirmed that the writer still owns the stream. If it fails
+ * first, its entry becomes void, so that readers skip it. Either outcome makes it {@code decided}.
  *
- * <p>It normally has one entry. It has several if it adopts a previous owner's batches, that is, logs them again after a takeover.
+ * <p>It normally has one entry. It has several if it adopts a previous owner's batches, that is,
+ * logs them again after a takeover.
  */
 final class PendingBatch {
   final List<LogEntry> entries;
@@ -23,9 +27,7 @@ final class PendingBatch {
   @Nullable OpenRow row;
   List<StoredBatch> adopted = List.of(); // The batches of the entries, in an adoption.
 
-  /**
-   * Whether it was logged in parallel with its event, which is not stored yet.
-   */
+  /** Whether it was logged in parallel with its event, which is not stored yet. */
   boolean awaitsRows;
 
   boolean fencePassed;
@@ -36,9 +38,7 @@ final class PendingBatch {
     this.bytes = entries.stream().mapToInt(LogEntry::sizeInBytes).sum();
   }
 
-  /**
-   * Acknowledges the batch if all conditions are met. Returns true only the first time.
-   */
+  /** Acknowledges the batch if all conditions are met. Returns true only the first time. */
   boolean acknowledge() {
     if (decided || !fencePassed || row == null || !row.isReachable) {
       return false;

@@ -21,11 +21,11 @@ import java.util.stream.Collectors;
  * Finds writers that have probably died, and keeps the summary of the list of writers. Thread-safe.
  *
  * <p>Each {@link #look} adds the elapsed time for the writers whose heartbeat is unchanged. After
- * {@link #TIMEOUT}, a writer is <em>suspected</em>. A suspicion passes three <em>stages</em>. At
- * each, the caller, {@code StreamSweep}, <em>sweeps</em>: it scans the writer's streams for batches
- * that are in no log. From the second on, the writer is <em>silent</em>, and the caller may close
- * its log, so that readers stop following it. Both are safe at any time, so a wrong suspicion only
- * costs work.
+ * {@link #TIMEOUT}, a writer is <em>suspected</em>. A suspicion passes three stages. At each, the
+ * caller, {@code StreamSweep}, <em>sweeps</em>: it scans the writer's streams for batches that are
+ * in no log. From the second on, the writer is <em>silent</em>, and the caller may close its log,
+ * so that readers stop following it. Both are safe at any time, so a wrong suspicion only costs
+ * work.
  */
 public final class SuspectedWriters {
   /** A writer is suspected if its heartbeat has not changed for this time. */

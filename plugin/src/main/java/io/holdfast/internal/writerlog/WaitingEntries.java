@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The queue of batches that wait for a row of the writer log. It decides how many of them fit into the next row. Not thread-safe.
+ * The queue of batches that wait for a row of the writer log. It decides how many of them fit into
+ * the next row. Not thread-safe.
  *
- * <p>Besides new batches it holds adoptions: batches of a stream's previous owner that are logged again after a takeover. Adoptions get rows of their own, and go first.
+ * <p>Besides new batches it holds adoptions: batches of a stream's previous owner that are logged
+ * again after a takeover. Adoptions get rows of their own, and go first.
  */
 final class WaitingEntries {
   private static final int MAX_ENTRIES = 1_000;
@@ -71,9 +73,7 @@ final class WaitingEntries {
     return count;
   }
 
-  /**
-   * The model-checking tests compare states by this string.
-   */
+  /** The model-checking tests compare states by this string. */
   @Override
   public String toString() {
     StringBuilder state = new StringBuilder();

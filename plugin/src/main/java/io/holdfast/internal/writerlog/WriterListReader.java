@@ -15,10 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Follows the list of all writers, which numbers them from 1. The first read <em>begins</em> with a
- * stored summary, so that its cost does not grow with the writers that have ended and need no
- * sweep. The list only grows. So if a known number has lost its writer, the table's content was
- * <em>replaced</em>, and is read anew. Thread-safe.
+ * Follows the list of all writers, which numbers them from 1. The first read begins with a stored
+ * summary, so that its cost does not grow with the writers that have ended and need no sweep. The
+ * list only grows. So if a known number has lost its writer, the table's content was replaced, and
+ * is read anew. Thread-safe.
  *
  * <p>A read can miss a registration that Paxos has not committed yet, but that writer has logged
  * nothing.

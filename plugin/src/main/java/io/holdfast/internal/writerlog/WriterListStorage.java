@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 public interface WriterListStorage {
 
   /**
-   * Makes a writer a <em>candidate</em>, so that one {@link #enterAll} adds all who start together.
-   * The writer must have read that no lower number is free or its own, or it could be listed twice.
+   * Makes a writer a candidate, so that one {@link #enterAll} adds all who start together. The
+   * writer must have read that no lower number is free or its own, or it could be listed twice.
    */
   CompletionStage<Void> propose(UUID writer, long number, Instant now);
 

@@ -30,32 +30,47 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one writer's log: a gapless sequence of numbered rows, with an entry for each batch of events that the writer stores. The feed of all events is read from these logs, so a batch is acknowledged only after it is logged. The rows are in the table {@code commit_log}. Thread-safe.
+ * Writes one writer's log: a gapless sequence of numbered rows, with an entry for each batch of
+ * events that the writer stores. The feed of all events is read from these logs, so a batch is
+ * acknowledged only after it is logged. The rows are in the table {@code commit_log}. Thread-safe.
  *
  * <p>Suppose the log's next position is 7:
+ *
  * <ol>
- * <li>The writer calls {@link #issue} for a batch, and stores its events.
- * <li>{@link #append} puts the batch's entry into row 7, together with those of other waiting batches. Meanwhile a <em>fence read</em> checks that the writer still owns the stream.
- * <li>The batch is acknowledged when that check has passed and rows 1–7 are stored. If either fails, its entry is <em>void</em>, and readers skip it. Row 7 is <em>decided</em> when each of its batches has one of these two outcomes, and open until then.
- * <li>Row 8 publishes the outcomes. If no batch follows soon, it is an empty row, a <em>marker</em>.
+ *   <li>The writer calls {@link #issue} for a batch, and stores its events.
+ *   <li>{@link #append} puts the batch's entry into row 7, together with those of other waiting
+ *       batches. Meanwhile a <em>fence read</em> checks that the writer still owns the stream.
+ *   <li>The batch is acknowledged when that check has passed and rows 1–7 are stored. If either
+ *       fails, its entry is <em>void</em>, and readers skip it. Row 7 is <em>decided</em> when each
+ *       of its batches has one of these two outcomes, and open until then.
+ *   <li>Row 8 publishes the outcomes. If no batch follows soon, it is an empty row, a
+ *       <em>marker</em>.
  * </ol>
  *
- * <p>Readers wait for step 4, so only a few rows may be open at a time. A row may overtake a marker, and so leave a hole if the writer dies. For a single event, steps 1 and 2 {@linkplain #appendEarly run in parallel}.
+ * <p>Readers wait for step 4, so only a few rows may be open at a time. A row may overtake a
+ * marker, and so leave a hole if the writer dies. For a single event, steps 1 and 2 {@linkplain
+ * #appendEarly run in parallel}.
  *
- * <p><b>Failures.</b> A row that gets no reply is resent unchanged until it gets one, and the batches that wait for it fail meanwhile. Rows are kept far below Cassandra's size limits. If storage refuses one anyway, and no attempt can have stored it, its batches fail and an empty row takes its place.
+ * <p><b>Failures.</b> A row that gets no reply is resent unchanged until it gets one, and the
+ * batches that wait for it fail meanwhile. Rows are kept far below Cassandra's size limits. If
+ * storage refuses one anyway, and no attempt can have stored it, its batches fail and an empty row
+ * takes its place.
  *
- * <p><b>Takeovers.</b> When this writer takes a stream over, its next row tells readers how far they must first read the previous owner's log. Batches that may be missing from that log are <em>adopted</em>: logged again here, in a row of their own.
+ * <p><b>Takeovers.</b> When this writer takes a stream over, its next row tells readers how far
+ * they must first read the previous owner's log. Batches that may be missing from that log are
+ * <em>adopted</em>: logged again here, in a row of their own.
  *
- * <p><b>Retention.</b> Each row says which earlier rows {@linkplain LogDeletion may be deleted}: those before the first batch in flight. A failed batch may have been stored anyway, so it counts as in flight until it is recorded as unlogged.
+ * <p><b>Retention.</b> Each row says which earlier rows {@linkplain LogDeletion may be deleted}:
+ * those before the first batch in flight. A failed batch may have been stored anyway, so it counts
+ * as in flight until it is recorded as unlogged.
  *
- * <p><b>Copies.</b> Small batches are {@linkplain BatchCopy copied} for the feed's readers. The copies of a decided row are sent together with the next row, and share its disk sync.
+ * <p><b>Copies.</b> Small batches are {@linkplain BatchCopy copied} for the feed's readers. The
+ * copies of a decided row are sent together with the next row, and share its disk sync.
  */
 public final class WriterLog {
   static final Duration MARKER_DELAY = Duration.ofMillis(10);
 
-  /**
-   * The default for {@code minVoidDelay}.
-   */
+  /** The default for {@code minVoidDelay}. */
   public static final Duration MIN_VOID_DELAY = Duration.ofMillis(10);
 
   private static final Duration MAX_WRITE_TIME = Duration.ofMillis(100);
@@ -98,9 +113,7 @@ public final class WriterLog {
   /** The expected duration of a write: twice that of the last row, within limits. */
   private volatile Duration writeTime = MARKER_DELAY;
 
-  /**
-   * The position of the scheduled marker; 0 if none is scheduled.
-   */
+  /** The position of the scheduled marker; 0 if none is scheduled. */
   @GuardedBy("this")
   private long markerPosition;
 
@@ -120,7 +133,8 @@ public final class WriterLog {
   @GuardedBy("this")
   private boolean abandoned;
 
-  private final Runnable send = this::sendNextRow; // One object, so that deferrals are deduplicated.
+  private final Runnable send =
+      this::sendNextRow; // One object, so that deferrals are deduplicated.
 
   /**
    * @param maxOpenRows the most rows that are in flight, or wait for the outcome of their batches,
@@ -152,18 +166,20 @@ public final class WriterLog {
     this.confirmation = confirmation;
   }
 
-  /**
-   * Like the other {@code issue}, for a batch without events or the write of a durable state.
-   */
+  /** Like the other {@code issue}, for a batch without events or the write of a durable state. */
   public <T> CompletionStage<T> issue(LogEntry batch, LongFunction<CompletionStage<T>> write) {
     return issue(batch, new LongSummaryStatistics(), write);
   }
 
   /**
-   * Starts the write of a batch, and tracks it until it ends. The requests that {@code write} makes are sent together when it returns.
+   * Starts the write of a batch, and tracks it until it ends. The requests that {@code write} makes
+   * are sent together when it returns.
+   *
    * @param eventMillis the timestamps of the batch's events
-   * @param write gets the log's next position, stores the batch's rows with it, and {@linkplain #append logs} the batch
-   * @return the result of {@code write}. If it fails with effect {@code NONE}, the batch is not in its stream and never will be
+   * @param write gets the log's next position, stores the batch's rows with it, and {@linkplain
+   *     #append logs} the batch
+   * @return the result of {@code write}. If it fails with effect {@code NONE}, the batch is not in
+   *     its stream and never will be
    */
   public <T> CompletionStage<T> issue(
       LogEntry batch, LongSummaryStatistics eventMillis, LongFunction<CompletionStage<T>> write) {
@@ -220,10 +236,14 @@ public final class WriterLog {
   }
 
   /**
-   * Logs a batch in parallel with the write of its events, so that both can share a disk sync. If the events are slow, this <em>early entry</em> is voided, and the batch is logged again after them.
+   * Logs a batch in parallel with the write of its events, so that both can share a disk sync. If
+   * the events are slow, this <em>early entry</em> is voided, and the batch is logged again after
+   * them.
+   *
    * @param stored completes when the events are stored
    * @param fence begins the fence read
-   * @return completes when the batch is acknowledged, and never before {@code stored}; fails like {@code stored}, or with effect {@code UNKNOWN}
+   * @return completes when the batch is acknowledged, and never before {@code stored}; fails like
+   *     {@code stored}, or with effect {@code UNKNOWN}
    */
   public CompletionStage<Void> appendEarly(
       LogEntry entry,
@@ -276,9 +296,7 @@ public final class WriterLog {
     return !batch.decided;
   }
 
-  /**
-   * Voids the early entries whose events are overdue, so that a slow stream blocks no others.
-   */
+  /** Voids the early entries whose events are overdue, so that a slow stream blocks no others. */
   private void voidOverdueEntries(OpenRow row) {
     synchronized (this) {
       List<PendingBatch> overdue = row.awaitingRows();
@@ -291,7 +309,9 @@ public final class WriterLog {
   }
 
   /**
-   * Logs a previous owner's batches of one stream again, and completes when they are stored. If they need several rows, these are written one after the other, so that readers get the batches in order.
+   * Logs a previous owner's batches of one stream again, and completes when they are stored. If
+   * they need several rows, these are written one after the other, so that readers get the batches
+   * in order.
    */
   public CompletionStage<Void> adopt(List<StoredBatch> batches) {
     if (!enabled || batches.isEmpty()) {
@@ -304,7 +324,9 @@ public final class WriterLog {
   }
 
   /**
-   * Checks that no other node has taken this writer for dead and begun to close its log. Readers will then get all rows stored so far. Ordinary batches need no such check, because the closing node finds them in their streams.
+   * Checks that no other node has taken this writer for dead and begun to close its log. Readers
+   * will then get all rows stored so far. Ordinary batches need no such check, because the closing
+   * node finds them in their streams.
    */
   public CompletionStage<Void> confirm() {
     return enabled ? confirmation.get() : completedFuture(null);
@@ -381,7 +403,9 @@ public final class WriterLog {
   }
 
   /**
-   * Whether another row may be sent. A single open marker does not count, because it has no outcome to wait for. Readers need no special rule for this: a limit of two open rows could produce the same log.
+   * Whether another row may be sent. A single open marker does not count, because it has no outcome
+   * to wait for. Readers need no special rule for this: a limit of two open rows could produce the
+   * same log.
    */
   @GuardedBy("this")
   private boolean hasRoomForRow() {
@@ -506,9 +530,7 @@ public final class WriterLog {
     return registration.maintain().thenCompose(done -> issued.recordFailed());
   }
 
-  /**
-   * Whether this writer has sent no heartbeat for so long that it can never log anything again.
-   */
+  /** Whether this writer has sent no heartbeat for so long that it can never log anything again. */
   public boolean isExpired() {
     return registration.isExpired();
   }
@@ -543,9 +565,7 @@ public final class WriterLog {
         .thenCompose(done -> registration.retire(nextPosition(), isClosed));
   }
 
-  /**
-   * The record of a graceful shutdown; empty unless the log has ended with all rows stored.
-   */
+  /** The record of a graceful shutdown; empty unless the log has ended with all rows stored. */
   public synchronized Optional<Seal> seal(Set<Integer> doubts) {
     if (ending == null || !ending.isDone() || abandoned || isExpired()) {
       return Optional.empty();
@@ -705,7 +725,8 @@ public final class WriterLog {
   }
 
   /**
-   * The model-checking tests compare states by this string, so it must include all relevant state. The text after {@code #} matters only if rows are deleted.
+   * The model-checking tests compare states by this string, so it must include all relevant state.
+   * The text after {@code #} matters only if rows are deleted.
    */
   @Override
   public synchronized String toString() {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #number} makes the entry, {@link #maintain} sends heartbeats, and {@link #retire} ends
  * it. If the log has not grown between two calls of {@code maintain}, a heartbeat reports it as
- * <em>idle</em>, so that readers poll it less often. The next stored row withdraws that report.
+ * idle, so that readers poll it less often. The next stored row withdraws that report.
  */
 final class WriterRegistration {
   /** The time without a heartbeat after which other writers end this writer's log. */

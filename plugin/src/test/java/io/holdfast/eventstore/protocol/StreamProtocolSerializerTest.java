@@ -389,7 +389,8 @@ class StreamProtocolSerializerTest {
             .findFirst()
             .orElseThrow();
     Attempt attempt =
-        new Attempt(part, new Stamp(7, UnansweredAttempts.NONE, null), part.replyTo().unsafeUpcast());
+        new Attempt(
+            part, new Stamp(7, UnansweredAttempts.NONE, null), part.replyTo().unsafeUpcast());
     assertThat(fields(attempt, "P1").get("stamp").get("reservedTo"))
         .isEqualTo(fields(part, "P1").get("replyTo"));
     assertThat(fields(new AttemptReply.Reserved(), "h1")).hasToString("{}");

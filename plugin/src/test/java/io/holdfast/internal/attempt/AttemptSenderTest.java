@@ -51,7 +51,9 @@ class AttemptSenderTest {
       if (step == 0) {
         term++;
       } else if (step < 5 && opened < 2_000) {
-        open(opened++, step == 1 ? AttemptSender.UsableTickets.FRESH : AttemptSender.UsableTickets.ANY);
+        open(
+            opened++,
+            step == 1 ? AttemptSender.UsableTickets.FRESH : AttemptSender.UsableTickets.ANY);
       } else if (step < 32 && !network.isEmpty()) {
         Sent sent = network.remove();
         Ticket ticket = new Ticket(term, decided.size(), false);

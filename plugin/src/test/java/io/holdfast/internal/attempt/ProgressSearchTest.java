@@ -58,7 +58,8 @@ class ProgressSearchTest {
         last = null;
       } else {
         long term = tickets.getOrDefault(step, Ticket.NO_TERM);
-        Stamp stamp = new Stamp(term, UnansweredAttempts.NONE, step == Step.LOCAL ? ticket -> true : null);
+        Stamp stamp =
+            new Stamp(term, UnansweredAttempts.NONE, step == Step.LOCAL ? ticket -> true : null);
         last = admission.admit(stamp, STREAM);
         if (last == Admission.Verdict.RETURN
             && tickets.put(step, admission.ticket(STREAM).term()) != null) {

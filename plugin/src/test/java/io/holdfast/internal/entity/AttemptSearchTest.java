@@ -9,11 +9,11 @@ import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Admission;
 import io.holdfast.internal.attempt.AttemptSender;
-import io.holdfast.internal.attempt.UnresolvedTerms;
 import io.holdfast.internal.attempt.InheritedTerms;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.attempt.UnansweredAttempts;
+import io.holdfast.internal.attempt.UnresolvedTerms;
 import io.holdfast.serialization.EventData;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -225,7 +225,8 @@ class AttemptSearchTest {
    */
   private record Actor(@Nullable Stored known, long term, boolean owns, @Nullable Write write) {}
 
-  private record Caller(int attempt, @Nullable Ticket ticket, UnansweredAttempts earlier, Answer answer) {
+  private record Caller(
+      int attempt, @Nullable Ticket ticket, UnansweredAttempts earlier, Answer answer) {
     Message message() {
       return new Message(attempt, ticket == null ? Ticket.NO_TERM : ticket.term(), earlier);
     }
@@ -393,7 +394,8 @@ class AttemptSearchTest {
         next.accept(recover(world, null));
         if (world.actor().known() != null && world.actor().write() == null) {
           next.accept(
-              recover(world, new InheritedTerms.Term(epochOf(world.actor()), world.actor().term())));
+              recover(
+                  world, new InheritedTerms.Term(epochOf(world.actor()), world.actor().term())));
         }
       }
       if (bug == Bug.NOTICES) {
@@ -449,7 +451,8 @@ class AttemptSearchTest {
       if (caller.answer() != Answer.NONE || caller.attempt() == 0 || caller.attempt() == READ) {
         return;
       }
-      AttemptSender outbox = new AttemptSender(new UnresolvedTerms(10), Duration.ofDays(1), () -> 0);
+      AttemptSender outbox =
+          new AttemptSender(new UnresolvedTerms(10), Duration.ofDays(1), () -> 0);
       for (long term : caller.earlier().terms()) {
         sentWith(outbox, new Ticket(term, 0, false)).close(null, 1);
       }
@@ -471,16 +474,22 @@ class AttemptSearchTest {
       }
       List<Stamp> sent = new ArrayList<>();
       outbox.open(
-          "s", UnansweredAttempts.NONE, AttemptSender.UsableTickets.ANY, false, (entry, stamp) -> sent.add(stamp));
+          "s",
+          UnansweredAttempts.NONE,
+          AttemptSender.UsableTickets.ANY,
+          false,
+          (entry, stamp) -> sent.add(stamp));
       open.close(null, 1);
-      UnansweredAttempts named = bug == Bug.READ_ENDS_NO_TERM ? UnansweredAttempts.NONE : sent.get(0).earlier();
+      UnansweredAttempts named =
+          bug == Bug.READ_ENDS_NO_TERM ? UnansweredAttempts.NONE : sent.get(0).earlier();
       next.accept(world.sending(new Caller(READ, null, named, Answer.NONE)));
     }
 
     private static AttemptSender.Entry sentWith(AttemptSender outbox, @Nullable Ticket ticket) {
       BiConsumer<AttemptSender.Entry, Stamp> isInTheWorld = (entry, stamp) -> {};
       AttemptSender.Entry entry =
-          outbox.open("s", UnansweredAttempts.NONE, AttemptSender.UsableTickets.ANY, true, isInTheWorld);
+          outbox.open(
+              "s", UnansweredAttempts.NONE, AttemptSender.UsableTickets.ANY, true, isInTheWorld);
       if (ticket != null) {
         entry.returned(ticket);
       }
@@ -526,7 +535,9 @@ class AttemptSearchTest {
               actor.term(),
               known.isBlank() && bug != Bug.BLANK_STREAM_IS_NOT_CREATED);
       UnansweredAttempts named =
-          bug == Bug.RETRY_ENDS_NO_TERM && !known.isBlank() ? UnansweredAttempts.NONE : message.earlier();
+          bug == Bug.RETRY_ENDS_NO_TERM && !known.isBlank()
+              ? UnansweredAttempts.NONE
+              : message.earlier();
       Admission.Verdict verdict =
           bug == Bug.NOTICES
               ? Admission.Verdict.DECIDE

@@ -41,7 +41,8 @@ class LogHintsTest {
   void start() {
     system = ActorSystem.create(Behaviors.empty(), "hints", ConfigFactory.load());
     sender =
-        system.systemActorOf(NotificationSender.create(KEYSPACE, receivers -> {}), "sender", Props.empty());
+        system.systemActorOf(
+            NotificationSender.create(KEYSPACE, receivers -> {}), "sender", Props.empty());
   }
 
   @AfterEach
@@ -51,7 +52,8 @@ class LogHintsTest {
   }
 
   private void receive() {
-    NotificationReceiver.start(system, KEYSPACE, (writer, end) -> received.add(new LogHint(writer, end)));
+    NotificationReceiver.start(
+        system, KEYSPACE, (writer, end) -> received.add(new LogHint(writer, end)));
   }
 
   private void store(UUID writer, long position, long settledTo, LogEntry... entries) {

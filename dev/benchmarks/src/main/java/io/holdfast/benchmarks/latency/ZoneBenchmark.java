@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * each turn is a deployment.
  *
  * <p>Scarce CPU time inflates the latencies. So the last round repeats each case with a longer
- * round trip. The added latency, divided by the added delay, is the number of <em>trips</em>
- * between zones that a request makes in a row.
+ * round trip. The added latency, divided by the added delay, is the number of trips between zones
+ * that a request makes in a row.
  *
  * @param requests the most that one client sends in a measurement
  */

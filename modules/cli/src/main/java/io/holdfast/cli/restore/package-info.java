@@ -3,9 +3,9 @@
  * Returns a store to service after a restore or a loss.
  *
  * <p>A backup of a running store has each partition from another moment, but all of them from after
- * its beginning. So it has the whole store as it was at any earlier time. The <em>cut</em> removes
- * all that is later than such a time. Looking only for what is missing would not do: an event can
- * be missing without a trace, while another one that was decided on it is there.
+ * its beginning. So it has the whole store as it was at any earlier time. The cut removes all that
+ * is later than such a time. Looking only for what is missing would not do: an event can be missing
+ * without a trace, while another one that was decided on it is there.
  *
  * <ol>
  *   <li>The {@code Timeline} tells the {@code Age} of batches and commits.

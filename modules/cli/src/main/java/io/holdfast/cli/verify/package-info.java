@@ -4,8 +4,8 @@
  * io.holdfast.cli.common.Pass} after the other, each in parallel.
  *
  * <p>A first look at a part of a table may see it in the middle of a change. So everything that
- * looks wrong, a <em>suspect</em>, is read again, in an order in which no change can explain it,
- * before it becomes a {@link io.holdfast.cli.verify.Finding}.
+ * looks wrong, a suspect, is read again, in an order in which no change can explain it, before it
+ * becomes a {@link io.holdfast.cli.verify.Finding}.
  *
  * <p>Whether events and logs have the same batches is decided by two {@linkplain
  * io.holdfast.cli.verify.KeyFilter filters}, because all batches of a large keyspace would not fit

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the rows that {@link BatchReads} finds in a batch's range, to tell whether the batch is
  * whole and to rebuild its log entry. After a takeover, the range may have rows of another batch or
- * epoch. Those are ignored. A row is <em>complete</em> if it has all columns that its header names.
+ * epoch. Those are ignored. A row is complete if it has all columns that its header names.
  */
 public final class BatchRows {
   private final String persistenceId;

@@ -27,9 +27,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a range of one stream's rows from the table {@code events}, page by page and across partitions. It never skips an event: if a sequence number has no row and no deletion explains that, the read fails. Rows that arrive but exceed the page's reserved memory are dropped, and read again for the next page. Not thread-safe.
+ * Reads a range of one stream's rows from the table {@code events}, page by page and across
+ * partitions. It never skips an event: if a sequence number has no row and no deletion explains
+ * that, the read fails. Rows that arrive but exceed the page's reserved memory are dropped, and
+ * read again for the next page. Not thread-safe.
  *
- * <p>With a query for types or tags, it reads only the candidates that the {@link TagIndex} cannot rule out. These are read in segments, each with its own cursor. Dense candidates such as 7, 8, 10 are read as one run, the range 7–10. Sparse ones such as 7, 900, 4000 are listed in an {@code IN} clause.
+ * <p>With a query for types or tags, it reads only the candidates that the {@link TagIndex} cannot
+ * rule out. These are read in segments, each with its own cursor. Dense candidates such as 7, 8, 10
+ * are read as one run, the range 7–10. Sparse ones such as 7, 900, 4000 are listed in an {@code IN}
+ * clause.
  */
 public final class EventPages implements PageCursor<EventRow> {
   /**
@@ -69,9 +75,7 @@ public final class EventPages implements PageCursor<EventRow> {
     }
   }
 
-  /**
-   * Shorter ranges are read whole, and are not added to the index.
-   */
+  /** Shorter ranges are read whole, and are not added to the index. */
   private static final int MIN_INDEXED_ROWS = 100;
 
   private static final int MAX_LISTED_ROWS = 200;
@@ -112,13 +116,12 @@ public final class EventPages implements PageCursor<EventRow> {
     this.remaining = range.limit();
     this.indexQuery = range.to() - range.from() < MIN_INDEXED_ROWS ? null : range.query();
     if (range.from() <= range.to()) {
-      nextRequest = indexQuery == null ? openPartition() : openSegment(indexQuery, cursor.expected());
+      nextRequest =
+          indexQuery == null ? openPartition() : openSegment(indexQuery, cursor.expected());
     }
   }
 
-  /**
-   * Describes the read of a stream in error messages, after "the request to".
-   */
+  /** Describes the read of a stream in error messages, after "the request to". */
   public static String operation(String persistenceId) {
     return "read events of stream '" + persistenceId + "'";
   }
@@ -172,15 +175,14 @@ public final class EventPages implements PageCursor<EventRow> {
   }
 
   /**
-   * The highest deleted sequence number, if the read has met missing rows; otherwise 0. Events up to it may have been delivered before they were deleted.
+   * The highest deleted sequence number, if the read has met missing rows; otherwise 0. Events up
+   * to it may have been delivered before they were deleted.
    */
   public long foundDeletedTo() {
     return foundDeletedTo;
   }
 
-  /**
-   * The rows of one response that fit into the reserved memory. Adding a row moves the cursor.
-   */
+  /** The rows of one response that fit into the reserved memory. Adding a row moves the cursor. */
   private final class PageRows {
     final long partitionNr = cursor.partitionNr();
     final List<EventRow> selected = new ArrayList<>();
@@ -192,7 +194,8 @@ public final class EventPages implements PageCursor<EventRow> {
     void add(Row row, long sequenceNr, int size) {
       cursor.pass(sequenceNr).ifPresent(gaps::add); // the numbers missing before this row
       lastSequenceNr = sequenceNr;
-      EventRow event = EventRows.read(persistenceId, row).orElse(null); // null for a placeholder row
+      EventRow event =
+          EventRows.read(persistenceId, row).orElse(null); // null for a placeholder row
       if (event != null && indexQuery != null) {
         toIndex.add(event);
       }
@@ -271,9 +274,7 @@ public final class EventPages implements PageCursor<EventRow> {
     return inSameSegment != null ? inSameSegment : openNextSegment(gaps);
   }
 
-  /**
-   * Records the rows missing at the end of this segment, and opens the next one, if any.
-   */
+  /** Records the rows missing at the end of this segment, and opens the next one, if any. */
   private @Nullable BoundStatement openNextSegment(List<Gap> gaps) {
     cursor.gapAtEnd().ifPresent(gaps::add);
     long start = range.reverse() ? cursor.range().from() - 1 : cursor.range().to() + 1;
@@ -282,7 +283,8 @@ public final class EventPages implements PageCursor<EventRow> {
   }
 
   /**
-   * The request for the next segment of candidates; null if there are none. Candidates are listed only if they are so sparse that a full list covers more than one page of a range would.
+   * The request for the next segment of candidates; null if there are none. Candidates are listed
+   * only if they are so sparse that a full list covers more than one page of a range would.
    */
   private @Nullable BoundStatement openSegment(List<QueryItem> items, long start) {
     int maxListed = Math.min(MAX_LISTED_ROWS, table.requests().inLimits().rows());
@@ -294,7 +296,8 @@ public final class EventPages implements PageCursor<EventRow> {
     while (candidates.hasNext() && segment.size() < MAX_RUN_ROWS) {
       long next = candidates.nextLong();
       boolean isDenseWithNext =
-          segment.isEmpty() || Math.abs(next - segment.get(0)) <= maxAverageDistance * segment.size();
+          segment.isEmpty()
+              || Math.abs(next - segment.get(0)) <= maxAverageDistance * segment.size();
       if (!isDenseWithNext && segment.size() >= maxListed) {
         break; // With it, the segment would be too sparse for a run, and too long for a list.
       }
@@ -305,7 +308,8 @@ public final class EventPages implements PageCursor<EventRow> {
       return null;
     }
     Range span = // A cursor uses only the ends and the direction.
-        new Range(min(segment), max(segment), /* limit= */ 1, /* maxPageRows= */ 1, range.reverse());
+        new Range(
+            min(segment), max(segment), /* limit= */ 1, /* maxPageRows= */ 1, range.reverse());
     cursor = new RangeCursor(span, table.partitions(), isRun ? null : new TreeSet<>(segment));
     return openPartition();
   }
@@ -314,9 +318,7 @@ public final class EventPages implements PageCursor<EventRow> {
     return cursor.nextPartition() ? bind(cursor.range().from(), cursor.range().to()) : null;
   }
 
-  /**
-   * Continues in the same partition, at the first row that did not fit into the page.
-   */
+  /** Continues in the same partition, at the first row that did not fit into the page. */
   private BoundStatement reopenPartition() {
     return range.reverse()
         ? bind(cursor.range().from(), cursor.expected())

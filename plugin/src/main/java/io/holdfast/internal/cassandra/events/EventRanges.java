@@ -16,9 +16,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the events for one page of the feed, by reading ranges of several streams in parallel. Call {@link #read} once. Thread-safe.
+ * Fetches the events for one page of the feed, by reading ranges of several streams in parallel.
+ * Call {@link #read} once. Thread-safe.
  *
- * <p>The caller has reserved a fixed amount of memory, called the room here. Each request borrows a share of it, and returns what its rows do not need. Each response starts further requests, the earliest range first, until the memory is used up or a page is full. So a read of A 1–3, B 1–900 and C 7–8 may return only A 1–3 and B 1–200. The caller asks for the rest later.
+ * <p>The caller has reserved a fixed amount of memory, called the room here. Each request borrows a
+ * share of it, and returns what its rows do not need. Each response starts further requests, the
+ * earliest range first, until the memory is used up or a page is full. So a read of A 1–3, B 1–900
+ * and C 7–8 may return only A 1–3 and B 1–200. The caller asks for the rest later.
  */
 public final class EventRanges {
   private static final int MAX_PAGE_ROWS = 1_000;
@@ -28,8 +32,10 @@ public final class EventRanges {
 
   /**
    * The rows that were read of one range, from its beginning.
+   *
    * @param rows in order, without deleted events, which may still be stored for a while
-   * @param readTo the sequence number up to which the range was read; below the range if nothing was read
+   * @param readTo the sequence number up to which the range was read; below the range if nothing
+   *     was read
    * @param deletedTo the events of the stream up to here are deleted
    */
   public record Part(List<EventRow> rows, long readTo, long deletedTo) {}
@@ -48,7 +54,8 @@ public final class EventRanges {
   private record Reading(
       int index, EventPages pages, List<EventRow> rows, CompletableFuture<Long> deletedTo) {
     Part part() {
-      long gone = Math.max(deletedTo.getNow(0L), pages.foundDeletedTo()); // Pages may meet a deletion, too.
+      long gone =
+          Math.max(deletedTo.getNow(0L), pages.foundDeletedTo()); // Pages may meet a deletion, too.
       return new Part(
           rows.stream().filter(row -> row.sequenceNr() > gone).toList(),
           Math.max(gone, pages.readTo()),

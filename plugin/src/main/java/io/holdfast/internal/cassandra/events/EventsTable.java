@@ -27,11 +27,15 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
- * The CQL for the table {@code events}, which has one row per event. This class writes and deletes rows, and creates the objects that read them.
+ * The CQL for the table {@code events}, which has one row per event. This class writes and deletes
+ * rows, and creates the objects that read them.
  *
- * <p>A row's write timestamp is its owner's epoch, a number that grows with each takeover of the stream. So a late write of a previous owner never replaces a newer event.
+ * <p>A row's write timestamp is its owner's epoch, a number that grows with each takeover of the
+ * stream. So a late write of a previous owner never replaces a newer event.
  *
- * <p>A stream is split into {@link Partitions} by sequence number. To be atomic, a batch goes entirely into the partition of its first row. So a sequence number may be in either of two partitions: {@code highestOf} it, or the one before, {@code lowestOf}.
+ * <p>A stream is split into {@link Partitions} by sequence number. To be atomic, a batch goes
+ * entirely into the partition of its first row. So a sequence number may be in either of two
+ * partitions: {@code highestOf} it, or the one before, {@code lowestOf}.
  */
 public final class EventsTable {
   /**
@@ -329,7 +333,8 @@ public final class EventsTable {
   }
 
   /**
-   * Deletes the rows after a number that have this epoch or an older one, even if they arrive later.
+   * Deletes the rows after a number that have this epoch or an older one, even if they arrive
+   * later.
    */
   public CompletionStage<Void> clearAfter(String persistenceId, long sequenceNr, long epoch) {
     long nextBatchPartition = partitions.after(sequenceNr);

@@ -8,9 +8,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the rows of a stream arrive without gaps or duplicates while a range is read, and tracks which partition to read next. After row 4, it expects 5. If 7 arrives, 5–6 is a {@link Gap}; if 4 arrives again, it is stored twice. Not thread-safe.
+ * Checks that the rows of a stream arrive without gaps or duplicates while a range is read, and
+ * tracks which partition to read next. After row 4, it expects 5. If 7 arrives, 5–6 is a {@link
+ * Gap}; if 4 arrives again, it is stored twice. Not thread-safe.
  *
- * <p>The cursor runs forwards or backwards, and starts before its first partition. A row is stored in the partition of its batch's first row, so each sequence number has two possible partitions.
+ * <p>The cursor runs forwards or backwards, and starts before its first partition. A row is stored
+ * in the partition of its batch's first row, so each sequence number has two possible partitions.
  */
 final class RangeCursor {
   /** Sequence numbers that have no row, both inclusive. */
@@ -85,9 +88,7 @@ final class RangeCursor {
     return (sequenceNr - expected) * step < 0;
   }
 
-  /**
-   * Advances past a row. Returns the gap before it, if there is one.
-   */
+  /** Advances past a row. Returns the gap before it, if there is one. */
   Optional<Gap> pass(long sequenceNr) {
     Optional<Gap> gap = gapBefore(sequenceNr);
     // The set has the order of reading, so "higher" means later, and "lower" earlier.

@@ -39,13 +39,13 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>If nobody owns the stream, it {@linkplain #announce announces} a <em>bid</em> with a plain
  *       write, and wins if there is no other. The bid for a new stream is a <em>birth</em>.
- *   <li>Otherwise it makes a <em>full claim</em>. It {@linkplain #contest contests} the stream with
- *       a plain write, so that no bid wins meanwhile, and then {@linkplain #take takes} it.
+ *   <li>Otherwise it makes a full claim. It {@linkplain #contest contests} the stream with a plain
+ *       write, so that no bid wins meanwhile, and then {@linkplain #take takes} it.
  * </ul>
  *
  * <p>All other writes are conditional. An <em>epoch</em> numbers a period of ownership. The column
- * {@code epoch} has the <em>claimed</em> one, which the last {@link #take} has stored; it counts as
- * 0 before the first. A bid names the <em>ended</em> epoch, that of the sealed owner before it.
+ * {@code epoch} has the claimed one, which the last {@link #take} has stored; it counts as 0 before
+ * the first. A bid names the ended epoch, that of the sealed owner before it.
  */
 public final class StreamsTable {
   public static final TableDefinition DEFINITION =

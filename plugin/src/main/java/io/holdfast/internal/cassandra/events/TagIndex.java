@@ -15,9 +15,13 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * A node's in-memory cache of which rows have which event types and tags. A read with a query fills it, so that later reads can skip the rows that do not match. It stores only hashes. Thread-safe.
+ * A node's in-memory cache of which rows have which event types and tags. A read with a query fills
+ * it, so that later reads can skip the rows that do not match. It stores only hashes. Thread-safe.
  *
- * <p>Only rows that can no longer change are added, and a sequence number is not reused while a node runs. So the index is never outdated, whichever node writes to the stream. It only rules rows out: the reader still tests each candidate, and every unknown row is a candidate. Therefore any entry can be evicted. A stream loses its oldest rows first, because deletions begin there.
+ * <p>Only rows that can no longer change are added, and a sequence number is not reused while a
+ * node runs. So the index is never outdated, whichever node writes to the stream. It only rules
+ * rows out: the reader still tests each candidate, and every unknown row is a candidate. Therefore
+ * any entry can be evicted. A stream loses its oldest rows first, because deletions begin there.
  */
 final class TagIndex {
   private static final int BLOCK_ROWS = 1024;

@@ -2,11 +2,13 @@
 /**
  * The tables of streams: their events, owners, revocations and transactions.
  *
- * <p>A row of {@code events} is <em>incomplete</em> if it lacks columns that its {@code
- * EventHeader} names, and <em>changed</em> if it does not match its checksums. A batch is
- * <em>whole</em> if all its rows are there and complete.
+ * <p>A row of {@code events} is incomplete if it lacks columns that its {@code EventHeader} names,
+ * and changed if it does not match its checksums. A batch is whole if all its rows are there and
+ * complete.
  *
- * <p><b>Tests.</b> In this package, start with {@code EventHeaderTest}, {@code RangeCursorTest} and {@code TagIndexTest}. In {@code dev/integration-tests}, see {@code it.journal.GoldenRowsTest}, {@code it.journal.PartitionBordersTest} and {@code it.reading}.
+ * <p><b>Tests.</b> In this package, start with {@code EventHeaderTest}, {@code RangeCursorTest} and
+ * {@code TagIndexTest}. In {@code dev/integration-tests}, see {@code it.journal.GoldenRowsTest},
+ * {@code it.journal.PartitionBordersTest} and {@code it.reading}.
  */
 @NullMarked
 package io.holdfast.internal.cassandra.events;

@@ -44,11 +44,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The CQL for the table {@code commit_log}, which holds the writer logs from which the feed is read. It is unrelated to Cassandra's own commit log. Each writer's {@link LogRow}s are numbered from 1, in partitions (buckets) of ten thousand. Rows may arrive out of order, but all below a row's {@code settled_to} are stored. Positions below 1 hold metadata about the log, in the columns of an ordinary row; see {@link CommitLogKeys}.
+ * The CQL for the table {@code commit_log}, which holds the writer logs from which the feed is
+ * read. It is unrelated to Cassandra's own commit log. Each writer's {@link LogRow}s are numbered
+ * from 1, in partitions (buckets) of ten thousand. Rows may arrive out of order, but all below a
+ * row's {@code settled_to} are stored. Positions below 1 hold metadata about the log, in the
+ * columns of an ordinary row; see {@link CommitLogKeys}.
  *
- * <p>A row has one of two layouts. The plain one has a column per field. The other groups the entries by <em>lane</em>, a share of the streams, so that a node can read only the lanes that it needs. It uses just {@code lane_header} and {@code lane_entries}, with a cell per lane.
+ * <p>A row has one of two layouts. The plain one has a column per field. The other groups the
+ * entries by <em>lane</em>, a share of the streams, so that a node can read only the lanes that it
+ * needs. It uses just {@code lane_header} and {@code lane_entries}, with a cell per lane.
  *
- * <p>A read repair may leave only some cells of a row on a replica. A row is called complete if it has all cells of the selected lanes, and whole if it has those of all lanes.
+ * <p>A read repair may leave only some cells of a row on a replica. A row is called complete if it
+ * has all cells of the selected lanes, and whole if it has those of all lanes.
  */
 @SuppressWarnings("CheckReturnValue") // the driver's builders change in place
 public final class CommitLogTable {
@@ -117,9 +124,7 @@ public final class CommitLogTable {
   private static final long DELETION_WRITE_TIME = 2; // As in DELETE; it hides late rows, too.
   private static final long MAX_LIMIT_WRITE_TIME = 1_000_000_000_000_000L;
 
-  /**
-   * From this position within a bucket on, the next bucket may already have rows.
-   */
+  /** From this position within a bucket on, the next bucket may already have rows. */
   private static final long ALMOST_FULL = 9_000;
 
   public static final int MAX_PAGE_ROWS = 100;
@@ -168,7 +173,9 @@ public final class CommitLogTable {
   }
 
   /**
-   * Replaces a row by one with more voided entries, for a repair while no node runs. If this is done twice, the row with more of them remains, since Cassandra prefers the longer map. The write time is that of a deletion, so that a deletion still hides the row.
+   * Replaces a row by one with more voided entries, for a repair while no node runs. If this is
+   * done twice, the row with more of them remains, since Cassandra prefers the longer map. The
+   * write time is that of a deletion, so that a deletion still hides the row.
    */
   public CompletionStage<Void> replace(UUID writer, LogRow row) {
     // The row may be stored by lane, and some readers then see only its header.
@@ -217,7 +224,8 @@ public final class CommitLogTable {
   }
 
   /**
-   * The same with only the entries of some lanes. The read repairs only these lanes, so rely on a row only once a later row has published its outcomes.
+   * The same with only the entries of some lanes. The read repairs only these lanes, so rely on a
+   * row only once a later row has published its outcomes.
    */
   public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
     int maxRows = pageRows();
@@ -336,9 +344,7 @@ public final class CommitLogTable {
         new LogRow(SEAL, List.of(), settledTo, voided, seal.after(), List.of(), 0, Instant.EPOCH));
   }
 
-  /**
-   * The record of the writer's graceful shutdown. An incomplete row does not count.
-   */
+  /** The record of the writer's graceful shutdown. An incomplete row does not count. */
   public CompletionStage<Optional<Seal>> readSeal(UUID writer) {
     return readOne(writer, SEAL).thenApply(found -> found.flatMap(CommitLogTable::sealIn));
   }

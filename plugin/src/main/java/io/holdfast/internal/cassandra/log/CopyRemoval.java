@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * because readers of copies do not check for deletions. Every node does this, whatever its settings
  * and the schema version were at its start: other nodes may make copies. Thread-safe.
  *
- * <p>Copies are stored by writer and log position (their <em>place</em>), so they must be found:
+ * <p>Copies are stored by writer and log position (their place), so they must be found:
  *
  * <ol>
  *   <li>Each event's header names the place. No payloads are read.

@@ -36,9 +36,9 @@ import java.util.function.ToLongFunction;
  * {@code lane_copies}, whose keys begin with their lane. Readers also use the former map, {@code
  * copies}.
  *
- * <p>When a stream deletes events, a <em>removal</em> replaces its copies by empty values. Unlike a
+ * <p>When a stream deletes events, a removal replaces its copies by empty values. Unlike a
  * tombstone, such a value hides a late copy for ever, and reads do not count it. Only the retention
- * of logs <em>deletes</em> whole rows. Thread-safe.
+ * of logs deletes whole rows. Thread-safe.
  */
 @SuppressWarnings("CheckReturnValue") // the driver's builders change in place
 public final class EventCopiesTable {

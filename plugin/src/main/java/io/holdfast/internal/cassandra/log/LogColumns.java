@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /**
  * Decodes a row of {@code commit_log} that was read with all columns. A row has one of three forms.
- * <em>By lane</em>, its entries are in the map {@code lane_entries}, and all else is in a {@link
+ * By lane, its entries are in the map {@code lane_entries}, and all else is in a {@link
  * LaneHeader}. Otherwise its entries are in blobs, or in the lists of earlier builds.
  */
 final class LogColumns {
@@ -60,10 +60,10 @@ final class LogColumns {
   }
 
   /**
-   * Whether the row lacks nothing in the selected lanes; it is <em>whole</em> if that holds for all
-   * lanes. A row that was stored at quorum always is. Of other rows, a replica may have only what a
-   * read has repaired: some lanes, or the columns that a build before schema version 3 selected.
-   * Entries and adopted batches are stored even if they are empty, so null means missing.
+   * Whether the row lacks nothing in the selected lanes; it is whole if that holds for all lanes. A
+   * row that was stored at quorum always is. Of other rows, a replica may have only what a read has
+   * repaired: some lanes, or the columns that a build before schema version 3 selected. Entries and
+   * adopted batches are stored even if they are empty, so null means missing.
    */
   static boolean isComplete(UUID writer, Row row, Lanes selected) {
     if (isByLane(row)) {

@@ -47,8 +47,8 @@ final class LogEntries {
   }
 
   /**
-   * Encodes the list of the row at a position. If any entry has a copy, a <em>copy code</em> byte
-   * follows for each: 0 for no copy, 1 for one at this position, 2 at the one before, etc.
+   * Encodes the list of the row at a position. If any entry has a copy, a copy code byte follows
+   * for each: 0 for no copy, 1 for one at this position, 2 at the one before, etc.
    */
   static ByteBuffer encode(List<LogEntry> entries, long position) {
     ByteBuffer bytes = encode(entries);

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies of batches in one row of the {@link EventCopiesTable} (a <em>place</em>), as a read
- * has found them. They stay in the bytes of their column, and are decoded on demand. Immutable.
+ * The copies of batches in one row of the {@link EventCopiesTable} (a place), as a read has found
+ * them. They stay in the bytes of their column, and are decoded on demand. Immutable.
  */
 public final class StoredCopies {
   /** The memory that a place takes in addition to its copies. */

@@ -43,9 +43,9 @@ import org.jspecify.annotations.Nullable;
  * so the numbers have no gaps and no two writers have the same number. All later changes of an
  * entry are plain writes, which do not compete. Each returns whether the entry exists.
  *
- * <p>Writers that start together propose themselves as <em>candidates</em> in the first free row,
- * and one of them enters all with one conditional write. The <em>summary</em> in row 0 names the
- * entries that still matter, so that a starting node need not read the whole list.
+ * <p>Writers that start together propose themselves as candidates in the first free row, and one of
+ * them enters all with one conditional write. The <em>summary</em> in row 0 names the entries that
+ * still matter, so that a starting node need not read the whole list.
  */
 public final class WritersTable {
   /** An entry's columns, with the write times of its id ({@code entered}) and of its log's end. */

@@ -18,11 +18,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the pages of a {@link PageCursor}, and reserves memory for each in the node's {@link ReadBudget}. A page waits for its reservation, is read, is used by the caller, and is released when the caller asks for the next one.
+ * Reads the pages of a {@link PageCursor}, and reserves memory for each in the node's {@link
+ * ReadBudget}. A page waits for its reservation, is read, is used by the caller, and is released
+ * when the caller asks for the next one.
  *
- * <p>One page is prefetched if the caller used the previous one quickly and half of the budget is free. So a fast reader need not wait for Cassandra, and a slow reader holds only one page.
+ * <p>One page is prefetched if the caller used the previous one quickly and half of the budget is
+ * free. So a fast reader need not wait for Cassandra, and a slow reader holds only one page.
  *
- * <p>{@link #close} can be called at any time, and must always be called. Do not call the other methods while a stage of {@link #next} is incomplete.
+ * <p>{@link #close} can be called at any time, and must always be called. Do not call the other
+ * methods while a stage of {@link #next} is incomplete.
  */
 public final class ReadAhead<T> implements AutoCloseable {
   /** A reader that uses a page within this time is fast. */
@@ -37,9 +41,7 @@ public final class ReadAhead<T> implements AutoCloseable {
   private final PageCursor<T> cursor;
   private final LongSupplier nanoTime;
 
-  /**
-   * The reservations that {@link #close} may free. One with a request in flight is freed later.
-   */
+  /** The reservations that {@link #close} may free. One with a request in flight is freed later. */
   private final Set<Reservation> closable = ConcurrentHashMap.newKeySet();
 
   private volatile boolean closed;
@@ -98,9 +100,7 @@ public final class ReadAhead<T> implements AutoCloseable {
     }
   }
 
-  /**
-   * Prefetches a page if that is allowed. Callers need this only after their cursor has grown.
-   */
+  /** Prefetches a page if that is allowed. Callers need this only after their cursor has grown. */
   public void readAhead() {
     if (isFast && inUse != null && ahead == null && cursor.hasNext()) {
       Request<T> request = cursor.next(); // The cursor moves only when the request is sent.
@@ -119,7 +119,8 @@ public final class ReadAhead<T> implements AutoCloseable {
     Request<T> request = cursor.next();
     Reservation reservation = makeClosable(budget.open(use, request.operation()));
     return new Page<>(
-        reservation, reservation.reserve(request.need()).thenCompose(admitted -> send(request, reservation)));
+        reservation,
+        reservation.reserve(request.need()).thenCompose(admitted -> send(request, reservation)));
   }
 
   private CompletionStage<List<T>> send(Request<T> request, Reservation reservation) {

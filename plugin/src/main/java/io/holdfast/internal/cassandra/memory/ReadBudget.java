@@ -26,37 +26,31 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the memory that all reads of an actor system hold together, so that many or slow readers cannot exhaust the heap. It works like an asynchronous semaphore of bytes. A read reserves an estimate before it sends its request, resizes the reservation to what has arrived, and closes it after use. Reads wait in order and hold nothing meanwhile, so they cannot deadlock. Thread-safe; nothing blocks.
+ * Limits the memory that all reads of an actor system hold together, so that many or slow readers
+ * cannot exhaust the heap. It works like an asynchronous semaphore of bytes. A read reserves an
+ * estimate before it sends its request, resizes the reservation to what has arrived, and closes it
+ * after use. Reads wait in order and hold nothing meanwhile, so they cannot deadlock. Thread-safe;
+ * nothing blocks.
  *
- * <p>Consumers of sources may use only three quarters of the budget, so actors can recover however slow those consumers are. A large read must not wait for ever, so it may exceed the budget while no other read of its {@link Holder} holds memory; see {@link #mayBegin}.
+ * <p>Consumers of sources may use only three quarters of the budget, so actors can recover however
+ * slow those consumers are. A large read must not wait for ever, so it may exceed the budget while
+ * no other read of its {@link Holder} holds memory; see {@link #mayBegin}.
  */
 public final class ReadBudget {
-  /**
-   * Who decides how long a page is held. Each kind has its own queue and share of the budget.
-   */
+  /** Who decides how long a page is held. Each kind has its own queue and share of the budget. */
   public enum Holder {
-    /**
-     * Holdfast, for rows that it only checks. These reads have an extra eighth of the budget.
-     */
+    /** Holdfast, for rows that it only checks. These reads have an extra eighth of the budget. */
     CHECK,
-    /**
-     * Holdfast, for an actor's recovery or to collect a result.
-     */
+    /** Holdfast, for an actor's recovery or to collect a result. */
     NODE,
-    /**
-     * The application, as the consumer of a source.
-     */
+    /** The application, as the consumer of a source. */
     CONSUMER
   }
 
-  /**
-   * The budget's size, how many reads may wait per {@link Holder}, and the default wait.
-   */
+  /** The budget's size, how many reads may wait per {@link Holder}, and the default wait. */
   public record Limits(long maxBytes, int maxWaiting, Duration timeout) {}
 
-  /**
-   * Who holds a read's memory, and how long it may wait; null for {@link Limits#timeout}.
-   */
+  /** Who holds a read's memory, and how long it may wait; null for {@link Limits#timeout}. */
   public record Use(Holder holder, @Nullable Duration timeout) {
     public static Use byCheck() {
       return new Use(Holder.CHECK, null);
@@ -80,9 +74,7 @@ public final class ReadBudget {
     }
   }
 
-  /**
-   * The fewest bytes with which a read can begin, and the most that it can use.
-   */
+  /** The fewest bytes with which a read can begin, and the most that it can use. */
   public record Need(long least, long most) {
     public Need {
       most = Math.max(least, most);
@@ -143,13 +135,16 @@ public final class ReadBudget {
   }
 
   /**
-   * Runs a read once its memory is reserved, and releases that when its stage completes. For pages that are held longer, see {@link ReadAhead}.
+   * Runs a read once its memory is reserved, and releases that when its stage completes. For pages
+   * that are held longer, see {@link ReadAhead}.
+   *
    * @param operation describes the read in error messages, after "the request to"
    */
   public <T> CompletionStage<T> with(
       Use use, String operation, Need need, Function<Reservation, CompletionStage<T>> read) {
     Reservation reservation = open(use, operation);
-    return reservation.reserve(need)
+    return reservation
+        .reserve(need)
         .thenCompose(admitted -> read.apply(reservation))
         .whenComplete((result, failure) -> reservation.close());
   }
@@ -219,9 +214,7 @@ public final class ReadBudget {
     return next;
   }
 
-  /**
-   * The first waiting read that has not timed out.
-   */
+  /** The first waiting read that has not timed out. */
   @GuardedBy("this")
   private @Nullable Waiter first(Holder holder) {
     Queue<Waiter> queue = queue(holder);
@@ -251,9 +244,7 @@ public final class ReadBudget {
     return least <= free(holder) || (held(holder) == 0 && mayExceedAlone);
   }
 
-  /**
-   * The memory that one read holds in the budget.
-   */
+  /** The memory that one read holds in the budget. */
   public final class Reservation {
     private final Holder holder;
     private final Duration timeout;
@@ -284,7 +275,9 @@ public final class ReadBudget {
     }
 
     /**
-     * Releases all bytes, and then waits until the need can be met. Only one call at a time is allowed. Fails with a {@link StorageException} of effect {@code NONE}, whose cause is an {@link OverloadException} if the budget stayed full.
+     * Releases all bytes, and then waits until the need can be met. Only one call at a time is
+     * allowed. Fails with a {@link StorageException} of effect {@code NONE}, whose cause is an
+     * {@link OverloadException} if the budget stayed full.
      */
     public CompletionStage<Void> reserve(Need need) {
       CompletableFuture<Void> admitted = new CompletableFuture<>();
@@ -346,7 +339,8 @@ public final class ReadBudget {
     }
 
     /**
-     * Resizes to the size that has arrived. Returns false, and changes nothing, if that does not fit.
+     * Resizes to the size that has arrived. Returns false, and changes nothing, if that does not
+     * fit.
      */
     public boolean resize(long size) {
       return resize(Need.of(size), /* awaitsAnswer= */ false);
@@ -373,9 +367,7 @@ public final class ReadBudget {
       return true;
     }
 
-    /**
-     * Releases all bytes for good, and cancels any wait.
-     */
+    /** Releases all bytes for good, and cancels any wait. */
     void close() {
       Waiter dequeued;
       synchronized (ReadBudget.this) {

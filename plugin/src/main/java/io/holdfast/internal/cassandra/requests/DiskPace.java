@@ -7,10 +7,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tells {@link GroupedWrites} how many writes should share a request (a <em>group</em>). Cassandra
- * writes the partitions of a request one after the other, and waits for a sync after each. So a
- * group saves CPU time, but on a slow disk it costs much latency: with 10 ms for a sync, a group of
- * 8 takes 80 ms.
+ * Tells {@link GroupedWrites} how many writes should share a request (a group). Cassandra writes
+ * the partitions of a request one after the other, and waits for a sync after each. So a group
+ * saves CPU time, but on a slow disk it costs much latency: with 10 ms for a sync, a group of 8
+ * takes 80 ms.
  *
  * <p>On a slow disk, groups are only large enough to keep the requests in flight at {@link
  * #TARGET_REQUESTS}: 200 writes go in groups of 4. Load can make a quick disk look slow, but not

@@ -18,9 +18,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the writes of different streams into one unlogged batch if their rows {@linkplain RequestGroups have the same replicas}. This saves CPU time on both sides, because a request costs more than a row.
+ * Combines the writes of different streams into one unlogged batch if their rows {@linkplain
+ * RequestGroups have the same replicas}. This saves CPU time on both sides, because a request costs
+ * more than a row.
  *
- * <p>Each write is in one partition, and Cassandra applies it completely or not at all. But it may apply only some writes of a request, so an uncertain answer leaves the outcome of each unknown. If a request was refused before it was applied, each of its writes is sent again alone, so that no write is refused because of another one. Thread-safe.
+ * <p>Each write is in one partition, and Cassandra applies it completely or not at all. But it may
+ * apply only some writes of a request, so an uncertain answer leaves the outcome of each unknown.
+ * If a request was refused before it was applied, each of its writes is sent again alone, so that
+ * no write is refused because of another one. Thread-safe.
  */
 public final class GroupedWrites {
   /** Cassandra counts this for each cell's timestamp, time to live and deletion time. */
@@ -48,6 +53,7 @@ public final class GroupedWrites {
 
   /**
    * Writes rows of one partition together.
+   *
    * @param operation describes the write in error messages, after "the request to"
    */
   public CompletionStage<Void> write(List<BoundStatement> rows, Supplier<String> operation) {

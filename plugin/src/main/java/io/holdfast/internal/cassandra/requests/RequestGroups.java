@@ -16,9 +16,14 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches reads or writes of different streams, so that one request serves several items whose rows have the same replicas. A request costs both Cassandra and this node more than a row does. Thread-safe.
+ * Batches reads or writes of different streams, so that one request serves several items whose rows
+ * have the same replicas. A request costs both Cassandra and this node more than a row does.
+ * Thread-safe.
  *
- * <p>If only a few requests to its replicas are in flight, an item is sent immediately and alone. Otherwise it is collected with others. The collected items are sent when one of those requests is answered, when they fill a request, or after {@link #MAX_WAIT_NANOS}. So batching adds no latency to an idle node, and little to a busy one.
+ * <p>If only a few requests to its replicas are in flight, an item is sent immediately and alone.
+ * Otherwise it is collected with others. The collected items are sent when one of those requests is
+ * answered, when they fill a request, or after {@link #MAX_WAIT_NANOS}. So batching adds no latency
+ * to an idle node, and little to a busy one.
  */
 final class RequestGroups<T> {
   static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);

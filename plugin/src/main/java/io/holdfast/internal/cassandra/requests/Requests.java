@@ -21,10 +21,10 @@ import com.datastax.oss.driver.api.core.metadata.TokenMap;
 import com.datastax.oss.driver.internal.core.specex.NoSpeculativeExecutionPolicy;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
-import io.holdfast.internal.cassandra.retries.RequestRetries;
-import io.holdfast.internal.cassandra.retries.RequestRetries.Answer;
 import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.cassandra.retries.Failures.Sent;
+import io.holdfast.internal.cassandra.retries.RequestRetries;
+import io.holdfast.internal.cassandra.retries.RequestRetries.Answer;
 import io.holdfast.internal.cassandra.retries.RetryRule;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.LocalRack;
@@ -48,9 +48,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the CQL statements of the table classes through the driver. It adds retries and paging, and translates each final failure to a {@link StorageException}, which says whether the statement may have taken effect.
+ * Sends the CQL statements of the table classes through the driver. It adds retries and paging, and
+ * translates each final failure to a {@link StorageException}, which says whether the statement may
+ * have taken effect.
  *
- * <p>Each method chooses a {@link RetryRule}, which {@link RequestRetries} carries out. {@code REPEATABLE} retries freely. {@code DIVISIBLE} does so unless a read may have failed for its size, so that the caller can ask for less. {@code SINGLE} retries only after a failure that certainly had no effect.
+ * <p>Each method chooses a {@link RetryRule}, which {@link RequestRetries} carries out. {@code
+ * REPEATABLE} retries freely. {@code DIVISIBLE} does so unless a read may have failed for its size,
+ * so that the caller can ask for less. {@code SINGLE} retries only after a failure that certainly
+ * had no effect.
  */
 @SuppressWarnings("AnnotateFormatMethod") // the annotation would need a library only for itself
 public final class Requests {
@@ -74,9 +79,7 @@ public final class Requests {
   private final BiConsumer<Problem, String> problems;
   private final Runnable onQuorum;
 
-  /**
-   * For a session without checks before its requests, and without metrics.
-   */
+  /** For a session without checks before its requests, and without metrics. */
   public Requests(
       CqlSession session,
       CassandraSettings settings,
@@ -129,7 +132,8 @@ public final class Requests {
     this.timeout = profile.getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
     Function<Statement<?>, CompletionStage<AsyncResultSet>> direct =
         isShared ? new SharedSession(session, settings, timeout)::execute : session::executeAsync;
-    RequestRetries.Driver driver = new CheckedDriver(session, settings.driverProfile(), gate, direct);
+    RequestRetries.Driver driver =
+        new CheckedDriver(session, settings.driverProfile(), gate, direct);
     Optional<String> rack = new LocalRack(session, settings).preferred();
     this.retries = new RequestRetries(driver, settings, rack, Clocks.system(), onHedge);
   }
@@ -184,8 +188,11 @@ public final class Requests {
   }
 
   /**
-   * Sends a statement. A query's first page is empty only if the query has no rows, but it may be shorter than the page size although more follow; see {@link #readAll}.
-   * @param operation describes the statement in error messages, after "the request to"; a format string for the arguments
+   * Sends a statement. A query's first page is empty only if the query has no rows, but it may be
+   * shorter than the page size although more follow; see {@link #readAll}.
+   *
+   * @param operation describes the statement in error messages, after "the request to"; a format
+   *     string for the arguments
    */
   public CompletionStage<AsyncResultSet> send(
       Statement<?> statement, String operation, Object... arguments) {
@@ -200,7 +207,8 @@ public final class Requests {
   }
 
   /**
-   * Sends a conditional write with retries, possibly to several coordinators. The caller must recognize the effect of an earlier attempt in the answer, and a late attempt must do no harm.
+   * Sends a conditional write with retries, possibly to several coordinators. The caller must
+   * recognize the effect of an earlier attempt in the answer, and a late attempt must do no harm.
    */
   public CompletionStage<Answer> sendUntilCertain(
       Statement<?> statement, Supplier<String> operation) {
@@ -247,7 +255,9 @@ public final class Requests {
   }
 
   /**
-   * Fails with an unknown outcome if a conditional write reports "not applied", but an earlier attempt of it may have been applied. This happens when the driver resends the write to another node, and the first attempt succeeds after all.
+   * Fails with an unknown outcome if a conditional write reports "not applied", but an earlier
+   * attempt of it may have been applied. This happens when the driver resends the write to another
+   * node, and the first attempt succeeds after all.
    */
   private static AsyncResultSet requireCertain(Answer answer, Supplier<String> operation) {
     if (answer.mayFollowOwnAttempt() && !answer.result().wasApplied()) {
@@ -320,13 +330,10 @@ public final class Requests {
     // Cassandra, each attempt would get another one, so the write is not retried.
     long time = session.getContext().getTimestampGenerator().next();
     boolean cassandraSetsTime = time == Statement.NO_DEFAULT_TIMESTAMP;
-    return retries.send(
-        statement.setQueryTimestamp(time), sent, cassandraSetsTime ? SINGLE : rule);
+    return retries.send(statement.setQueryTimestamp(time), sent, cassandraSetsTime ? SINGLE : rule);
   }
 
-  /**
-   * Whether the statement may write. Only prepared queries are known not to.
-   */
+  /** Whether the statement may write. Only prepared queries are known not to. */
   public static boolean isWrite(Statement<?> statement) {
     return isConditional(statement) || !isQuery(statement);
   }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates a driver's error, and tells which problem or limit of Cassandra it shows. An error is
- * <em>clean</em> if it proves that no attempt is ever applied. All others leave the effect unknown.
+ * clean if it proves that no attempt is ever applied. All others leave the effect unknown.
  */
 public final class Failures {
   /** The remedy for a full disk. Cassandra's guardrail refuses deletions like other writes. */

@@ -21,9 +21,9 @@ import java.util.concurrent.CompletionStage;
  * Chooses a coordinator in this node's rack, for as long as that is no slower than another one.
  *
  * <p>The driver spreads requests, and avoids busy nodes. A fixed choice would instead give all of
- * them to a node that is slow, or cut off from its peers. So a local node must keep winning
- * <em>races</em>: it and a node of another rack get the same small read at quorum. Real requests
- * differ too much for that. After a lost race or a failure, the driver chooses again.
+ * them to a node that is slow, or cut off from its peers. So a local node must keep winning races:
+ * it and a node of another rack get the same small read at quorum. Real requests differ too much
+ * for that. After a lost race or a failure, the driver chooses again.
  *
  * <p>Only speed depends on this. Thread-safe.
  */
@@ -70,7 +70,8 @@ final class RackPreference {
   @GuardedBy("this")
   private int inFlight;
 
-  RackPreference(String rack, RequestRetries.Driver driver, CassandraSettings settings, Clocks clocks) {
+  RackPreference(
+      String rack, RequestRetries.Driver driver, CassandraSettings settings, Clocks clocks) {
     this.rack = rack;
     this.driver = driver;
     this.clocks = clocks;

@@ -24,14 +24,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retries and hedges requests to Cassandra, so that one slow or failing node fails no call. It needs no driver settings, so it also works on a session that the application supplies. Thread-safe.
+ * Retries and hedges requests to Cassandra, so that one slow or failing node fails no call. It
+ * needs no driver settings, so it also works on a session that the application supplies.
+ * Thread-safe.
+ *
  * <ul>
- * <li>The driver chooses the first coordinator, unless some nodes are unresponsive to probes, or {@link RackPreference} picks one in the local rack.
- * <li>After a failure, the {@link RetryRule} decides whether to retry. A retry on a new coordinator is immediate, and one on a used coordinator follows a backoff.
- * <li>After half the hedge delay without a reply, the nodes are probed. After the whole delay, and again after twice the delay, a repeatable request is also sent to a responsive node. The {@link HedgeBudget} limits these <em>hedges</em>.
+ *   <li>The driver chooses the first coordinator, unless some nodes are unresponsive to probes, or
+ *       {@link RackPreference} picks one in the local rack.
+ *   <li>After a failure, the {@link RetryRule} decides whether to retry. A retry on a new
+ *       coordinator is immediate, and one on a used coordinator follows a backoff.
+ *   <li>After half the hedge delay without a reply, the nodes are probed. After the whole delay,
+ *       and again after twice the delay, a repeatable request is also sent to a responsive node.
+ *       The {@link HedgeBudget} limits these <em>hedges</em>.
  * </ul>
  *
- * <p>The first success is the result. A request fails only when no attempt is in flight. A failure is called clean if it proves that nothing was applied, and a request's failure is clean only if those of all its attempts were. If a write times out on node A, and B refuses the retry, the caller gets the timeout, because A may still apply the write.
+ * <p>The first success is the result. A request fails only when no attempt is in flight. A failure
+ * is called clean if it proves that nothing was applied, and a request's failure is clean only if
+ * those of all its attempts were. If a write times out on node A, and B refuses the retry, the
+ * caller gets the timeout, because A may still apply the write.
  */
 public final class RequestRetries {
   /**
@@ -142,7 +152,8 @@ public final class RequestRetries {
     }
 
     /**
-     * Sends to a node in the local rack, if any. A request without retries is not pinned to one node.
+     * Sends to a node in the local rack, if any. A request without retries is not pinned to one
+     * node.
      */
     private boolean beginInLocalRack() {
       RackPreference rack = preference;
@@ -215,7 +226,8 @@ public final class RequestRetries {
     }
 
     /**
-     * Records a failure. Returns the action that retries or fails the request, to run without the lock.
+     * Records a failure. Returns the action that retries or fails the request, to run without the
+     * lock.
      */
     private synchronized Runnable afterFailure(@Nullable Node coordinator, Throwable error) {
       boolean isClean = Failures.isClean(error, sent);

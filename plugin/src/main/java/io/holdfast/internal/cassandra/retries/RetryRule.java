@@ -16,7 +16,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which failure of which kind of request is retried. {@link RequestRetries} carries this out.
+ * Decides which failure of which kind of request is retried. {@link RequestRetries} carries this
+ * out.
  *
  * <pre>
  * failure   | REPEATABLE         | DIVISIBLE          | SINGLE

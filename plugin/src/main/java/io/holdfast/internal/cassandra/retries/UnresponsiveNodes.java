@@ -19,10 +19,10 @@ import java.util.function.LongSupplier;
 
 /**
  * Finds the Cassandra nodes that keep their connections and do not answer, as in a long GC pause.
- * {@link RequestRetries} starts a search when a request is slow, and then avoids these nodes. The driver
- * does not tell where an unanswered request went, so each silent node gets a probe. Nodes that are
- * only slow keep answering, and get none. A node is <em>unresponsive</em> while its probe is
- * overdue. Only speed depends on this. Thread-safe.
+ * {@link RequestRetries} starts a search when a request is slow, and then avoids these nodes. The
+ * driver does not tell where an unanswered request went, so each silent node gets a probe. Nodes
+ * that are only slow keep answering, and get none. A node is <em>unresponsive</em> while its probe
+ * is overdue. Only speed depends on this. Thread-safe.
  */
 final class UnresponsiveNodes {
   private static final SimpleStatement PROBE =

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Compares the limits and guardrails of one Cassandra node with the requests of a store. A limit
- * that would stop a node of Holdfast <em>refuses</em> the start. If Cassandra would only fail some
- * requests, or warn of them, the start warns. Lists after {@code IN} adapt to their limits.
+ * that would stop a node of Holdfast refuses the start. If Cassandra would only fail some requests,
+ * or warn of them, the start warns. Lists after {@code IN} adapt to their limits.
  */
 final class LimitsCheck {
   /**

@@ -10,8 +10,8 @@ import com.datastax.oss.driver.internal.core.adminrequest.AdminRequestHandler;
 import com.datastax.oss.driver.internal.core.session.throttling.ConcurrencyLimitingRequestThrottler;
 
 /**
- * Limits a session's requests in flight: each waits for a <em>turn</em> of the {@link
- * RequestLimit}. Public because the driver creates it by name. Thread-safe.
+ * Limits a session's requests in flight: each waits for a turn of the {@link RequestLimit}. Public
+ * because the driver creates it by name. Thread-safe.
  *
  * <p>It replaces the driver's throttler, which takes no lock since version 4.19. If a request
  * begins to wait there just when the last one in flight ends, nobody starts it, and all later ones

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads, lists and checks the snapshots of persistent actors, within memory (<em>room</em>) of the
- * {@link ReadBudget}. A small snapshot is in its row, and a large one in <em>chunks</em>. Of rows
- * with one sequence number, the highest id counts. A row that lacks columns is skipped.
+ * Loads, lists and checks the snapshots of persistent actors, within memory (room) of the {@link
+ * ReadBudget}. A small snapshot is in its row, and a large one in chunks. Of rows with one sequence
+ * number, the highest id counts. A row that lacks columns is skipped.
  *
  * <p>A load may race with a deletion, which removes the row and then its chunks. So a load that
  * misses a chunk begins again. If it finds the same row again, the chunk is lost.

@@ -123,7 +123,7 @@ public final class SnapshotWrites {
         .exceptionally(failure -> null);
   }
 
-  /** Deletes all snapshots that match. A <em>run</em> of neighbours is deleted as one range. */
+  /** Deletes all snapshots that match. A run of neighbours is deleted as one range. */
   public CompletionStage<Void> delete(String persistenceId, SnapshotCriteria criteria) {
     SnapshotCriteria atAnyTime = // Also finds the snapshots that stay, at which the runs end.
         SnapshotCriteria.between(criteria.minSequenceNr(), criteria.maxSequenceNr());

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The table {@code stream_snapshots}: cached states of event store streams. A state includes the
- * events from {@code first_version} to {@code version}. Here, the <em>schema version</em> is that
- * of the application's state, not of the keyspace.
+ * events from {@code first_version} to {@code version}. Here, the schema version is that of the
+ * application's state, not of the keyspace.
  *
  * <p>Write times follow from versions, so no clock and no order of requests matters:
  *
@@ -133,7 +133,7 @@ public final class StreamSnapshotsTable {
         .thenApply(done -> null);
   }
 
-  /** A stored snapshot, which is <em>changed</em> if it does not match its checksum. */
+  /** A stored snapshot, which is changed if it does not match its checksum. */
   private record Found(SerializedSnapshot snapshot, long writeTime, boolean isChanged) {}
 
   /**

@@ -2,7 +2,9 @@
 /**
  * The tables of durable states and of the keys of subjects.
  *
- * <p><b>Tests.</b> In this package, start with {@code DurableStateWriteTest}. In {@code dev/integration-tests}, see {@code it.journal.DurableStateTest} and {@code it.erasure.ErasureTest}.
+ * <p><b>Tests.</b> In this package, start with {@code DurableStateWriteTest}. In {@code
+ * dev/integration-tests}, see {@code it.journal.DurableStateTest} and {@code
+ * it.erasure.ErasureTest}.
  */
 @NullMarked
 package io.holdfast.internal.cassandra.states;

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * Progress is stored only under that id, so a former node cannot overwrite it.
  *
  * <p>The idle instances of a node do not each report that they are alive. They name one
- * <em>pulse</em>, a row in which the node regularly writes the time: a <em>beat</em>. Beats are the
- * only writes without a condition. A further row of each subscription has its {@link #lease}.
+ * <em>pulse</em>, a row in which the node regularly writes the time: a beat. Beats are the only
+ * writes without a condition. A further row of each subscription has its {@link #lease}.
  */
 public final class SubscriptionInstancesTable {
   public static final TableDefinition DEFINITION =

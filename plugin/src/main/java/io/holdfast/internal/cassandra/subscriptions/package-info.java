@@ -2,7 +2,8 @@
 /**
  * The tables of durable subscriptions, their instances and their parked events.
  *
- * <p><b>Tests.</b> In {@code dev/integration-tests}, see {@code it.subscription.DurableSubscriptionTest}.
+ * <p><b>Tests.</b> In {@code dev/integration-tests}, see {@code
+ * it.subscription.DurableSubscriptionTest}.
  */
 @NullMarked
 package io.holdfast.internal.cassandra.subscriptions;

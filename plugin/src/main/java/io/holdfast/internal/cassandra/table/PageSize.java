@@ -4,9 +4,14 @@ package io.holdfast.internal.cassandra.table;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
 
 /**
- * Chooses how many rows to request in the next page, and how much memory to reserve for them in the node's budget for reads. Cassandra limits a page by rows and does not tell their sizes in advance, so these are estimated from earlier rows.
+ * Chooses how many rows to request in the next page, and how much memory to reserve for them in the
+ * node's budget for reads. Cassandra limits a page by rows and does not tell their sizes in
+ * advance, so these are estimated from earlier rows.
  *
- * <p>While a row is {@linkplain #inFlight in flight}, its size is unknown, so at least half of the largest possible size is reserved: 512 KiB if rows may have 1 MiB. After its arrival, only its {@linkplain #held real cost} counts: 3 KiB for a row of 1 KiB.
+ * <p>While a row is {@linkplain #inFlight in flight}, its size is unknown, so at least half of the
+ * largest possible size is reserved: 512 KiB if rows may have 1 MiB. After its arrival, only its
+ * {@linkplain #held real cost} counts: 3 KiB for a row of 1 KiB.
+ *
  * @param rows how many rows to request if there is enough memory; at least 1
  * @param rowBytes the memory to reserve for each row in flight
  * @param largestBytes the memory that the largest possible row needs after its arrival
@@ -31,7 +36,9 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
   private static final int ROW_OVERHEAD = 512;
 
   /**
-   * Sizes a page from three row sizes in bytes. A reader's first page is small; later ones have as many rows as fit into {@link #BYTES}.
+   * Sizes a page from three row sizes in bytes. A reader's first page is small; later ones have as
+   * many rows as fit into {@link #BYTES}.
+   *
    * @param largest the largest row that the settings allow; a stored one may still be larger
    * @param recentOfNode the largest row that any reader has seen recently; 0 for none
    * @param recentOfReader the same for this reader
@@ -45,9 +52,7 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
     return new PageSize(rows, roomOfRow, /* largestBytes= */ held(1, largest));
   }
 
-  /**
-   * This page if no row can exceed {@code largest}: more rows, with less memory for each.
-   */
+  /** This page if no row can exceed {@code largest}: more rows, with less memory for each. */
   public PageSize limitedTo(long largest, long maxRows) {
     long room = held(1, largest);
     long moreRows = Math.max(rows, Math.min(BYTES / largest, maxRows));
@@ -62,9 +67,7 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
     return (int) Math.max(minRows, Math.min(MAX_FIRST_ROWS, FIRST_BYTES / recentOfNode));
   }
 
-  /**
-   * The memory for a requested row: the recent size with growth, within 50–100% of the largest.
-   */
+  /** The memory for a requested row: the recent size with growth, within 50–100% of the largest. */
   static long inFlight(long largest, long recent) {
     long worstCase = Math.max(largest, recent);
     return recent == 0 ? worstCase : Math.min(worstCase, Math.max(GROWTH * recent, worstCase / 2));
@@ -75,25 +78,19 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
     return 2 * (bytes + rows * ROW_OVERHEAD);
   }
 
-  /**
-   * Whether rows that have arrived fit into one page with this much reserved memory.
-   */
+  /** Whether rows that have arrived fit into one page with this much reserved memory. */
   public static boolean fits(int rows, long bytes, long room) {
     return held(rows, bytes) <= room && (rows == 1 || bytes <= BYTES);
   }
 
-  /**
-   * The memory to ask for. A large page may begin, with fewer rows, at 1/16 of the budget.
-   */
+  /** The memory to ask for. A large page may begin, with fewer rows, at 1/16 of the budget. */
   public Need need(long budgetBytes) {
     long pageBytes = rows * rowBytes;
     long least = Math.max(rowBytes, Math.min(pageBytes, budgetBytes / 16));
     return new Need(least, /* most= */ Math.max(pageBytes, largestBytes));
   }
 
-  /**
-   * How many rows to request with this much reserved memory; at least 1.
-   */
+  /** How many rows to request with this much reserved memory; at least 1. */
   public int rowsIn(long bytes) {
     return (int) Math.max(1, Math.min(rows, bytes / rowBytes));
   }

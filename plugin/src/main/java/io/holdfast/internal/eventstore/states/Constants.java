@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Protects objects that the states of all streams may share, so that a change for one stream
- * reaches no other. An object is such a <em>constant</em> if it is part of each initial state, or
- * if a static final field of its class or of the decider holds it. Thread-safe.
+ * reaches no other. An object is such a constant if it is part of each initial state, or if a
+ * static final field of its class or of the decider holds it. Thread-safe.
  *
  * <p>For example, {@code initialState()} returns a static list, and {@code evolve} adds to it for
  * stream A. Stream B would then begin with A's element. So {@link UndeclaredState} runs {@code

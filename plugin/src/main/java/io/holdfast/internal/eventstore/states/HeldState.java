@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
  * Guards a decider's cached state, so that a change in place cannot reach the next command unless
  * its event is stored. A command calls {@link #show} to decide, {@link #afterNew} with its events,
  * and {@link #takeBack} if their append fails. Thread-safe if it {@link #isShareable}. Otherwise it
- * belongs to one command at a time, and events <em>use it up</em>: they may change it in place.
+ * belongs to one command at a time, and events use it up: they may change it in place.
  */
 public interface HeldState<S> {
   /**

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #hasChanged} notices it, and {@link #undoing} refills the same list with a.
  *
  * <p>It also copies objects, so that such an undoing does not reach them. A copy of the list needs
- * a copy of the cart, its <em>owner</em>. An imprint calls no method of the state but those of
- * collections and the constructors of records. A <em>view</em>, such as a sublist or a key set,
- * shows another collection and changes with it.
+ * a copy of the cart, its owner. An imprint calls no method of the state but those of collections
+ * and the constructors of records. A view, such as a sublist or a key set, shows another collection
+ * and changes with it.
  */
 @SuppressWarnings("ReferenceEquality")
 public final class Imprint {

@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes single objects apart by reflection, so that an {@link Imprint} can restore or copy a
- * decider's state. The <em>parts</em> of an object are its fields, followed by its {@link
- * JdkParts}. A <em>value</em>, such as a string, is immutable and never taken apart. A copy is made
- * with {@link #blank} and {@link #fill}, or with {@link #construct} if it is a record or read-only.
+ * decider's state. The parts of an object are its fields, followed by its {@link JdkParts}. A
+ * value, such as a string, is immutable and never taken apart. A copy is made with {@link #blank}
+ * and {@link #fill}, or with {@link #construct} if it is a record or read-only.
  *
  * <p>An instance serves one decider. It says which objects may be taken apart ({@link #knows}), and
  * warns once about each class that cannot be copied, or that is changed in place.

@@ -19,10 +19,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>The append gets a conflict. {@link #takeBack} restores [a] for the next decision.
  * </ol>
  *
- * <p>A state may <em>borrow</em> {@link Constants}: objects that all streams share, such as a
- * static list. {@link Constants#guarding} runs one function at a time, and undoes its changes to
- * them. A state is <em>copyable</em> if its imprint is complete, and <em>shareable</em> among
- * commands if it is immutable as well.
+ * <p>A state may borrow {@link Constants}: objects that all streams share, such as a static list.
+ * {@link Constants#guarding} runs one function at a time, and undoes its changes to them. A state
+ * is copyable if its imprint is complete, and shareable among commands if it is immutable as well.
  */
 final class UndeclaredState<S> implements HeldState<S> {
   private final S state;

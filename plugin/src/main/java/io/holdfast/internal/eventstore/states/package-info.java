@@ -5,9 +5,9 @@
  * or promises that it never happens.
  *
  * <p>Without a policy, {@code UndeclaredState} uses reflection. It sees a state as a graph: the
- * <em>parts</em> of an object are its fields and elements, and immutable <em>values</em>, such as
- * strings, are the leaves. An {@code Imprint} records this graph. If {@code evolve} then adds to a
- * list and the append fails, the imprint fills the list with its former parts again.
+ * <em>parts</em> of an object are its fields and elements, and immutable values, such as strings,
+ * are the leaves. An {@code Imprint} records this graph. If {@code evolve} then adds to a list and
+ * the append fails, the imprint fills the list with its former parts again.
  *
  * <p><b>Tests.</b> In {@code dev/integration-tests}, see {@code it.decider.MutableStatesTest}.
  */

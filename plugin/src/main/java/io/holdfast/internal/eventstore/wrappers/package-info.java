@@ -7,7 +7,8 @@
  * package guesses which append belongs to which call. Their behaviour is released: keep it, and add
  * no further case.
  *
- * <p><b>Tests.</b> In {@code dev/integration-tests}, see {@code internal.eventstore.wrappers.WatchedCallTest} and {@code it.wrapping}.
+ * <p><b>Tests.</b> In {@code dev/integration-tests}, see {@code
+ * internal.eventstore.wrappers.WatchedCallTest} and {@code it.wrapping}.
  */
 @NullMarked
 package io.holdfast.internal.eventstore.wrappers;

@@ -23,9 +23,12 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A short-lived cache of reads that are in flight or have just completed, so that the feed readers of an actor system can share them. Its total size, measured by a weigher, is limited. Thread-safe.
+ * A short-lived cache of reads that are in flight or have just completed, so that the feed readers
+ * of an actor system can share them. Its total size, measured by a weigher, is limited.
+ * Thread-safe.
  *
- * <p>A reader that starts after a deletion must not get the deleted content from the cache. So a reader gets only pages whose read began after the reader did, and at most {@link #MAX_AGE} ago.
+ * <p>A reader that starts after a deletion must not get the deleted content from the cache. So a
+ * reader gets only pages whose read began after the reader did, and at most {@link #MAX_AGE} ago.
  */
 public final class SharedPages<K, V> {
   static final Duration MAX_AGE = Duration.ofSeconds(2);
@@ -106,7 +109,8 @@ public final class SharedPages<K, V> {
   }
 
   /**
-   * Joins the reads of cached pages, and begins one read for all other keys. That read must return a page for each of them.
+   * Joins the reads of cached pages, and begins one read for all other keys. That read must return
+   * a page for each of them.
    */
   public Map<K, Page<V>> shareAll(
       Collection<K> keys, Moment since, Function<List<K>, CompletionStage<Map<K, V>>> read) {

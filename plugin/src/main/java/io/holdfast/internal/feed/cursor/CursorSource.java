@@ -15,7 +15,10 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 
 /**
- * The Pekko Streams source of one feed reader, which emits the selected rows of the writer logs. It is only an adapter. {@link LogCursor} has the logic and does not depend on Pekko, so that a simulation can run it, too. This stage passes demand to the cursor, and runs its callbacks one at a time.
+ * The Pekko Streams source of one feed reader, which emits the selected rows of the writer logs. It
+ * is only an adapter. {@link LogCursor} has the logic and does not depend on Pekko, so that a
+ * simulation can run it, too. This stage passes demand to the cursor, and runs its callbacks one at
+ * a time.
  */
 public final class CursorSource extends GraphStage<SourceShape<List<WantedRow>>> {
   private final Outlet<List<WantedRow>> out = Outlet.create("CursorSource.out");

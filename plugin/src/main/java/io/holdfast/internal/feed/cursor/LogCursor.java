@@ -41,19 +41,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The main loop of one feed reader. It reads the logs of all writers, merges their rows, and emits the rows that list batches matching the reader's filter. Later stages fetch the events. It knows neither Pekko nor Cassandra: a {@link Host}, which is {@link CursorSource} or a simulation, runs its steps one at a time.
+ * The main loop of one feed reader. It reads the logs of all writers, merges their rows, and emits
+ * the rows that list batches matching the reader's filter. Later stages fetch the events. It knows
+ * neither Pekko nor Cassandra: a {@link Host}, which is {@link CursorSource} or a simulation, runs
+ * its steps one at a time.
  *
- * <p>The cursor first validates the reader's offset. Then each demand, response or new row runs {@link #advance}, until the range ends, a read fails or the reader cancels:
+ * <p>The cursor first validates the reader's offset. Then each demand, response or new row runs
+ * {@link #advance}, until the range ends, a read fails or the reader cancels:
+ *
  * <ol>
- * <li>Request the rows that the {@link LogMerge} lacks, through {@link RowReads}.
- * <li>If there is demand, take rows in the merged order, filter them, and emit them as one list.
- * <li>If rows are left but none can be taken, handle the cause. For example, row 7 of log A may wait for row 3 of log B, or for A's row 8, which says whether its batches were acknowledged. If A has died, {@link UndecidedRows} finds that out instead. {@link Stalls} reports long waits.
+ *   <li>Request the rows that the {@link LogMerge} lacks, through {@link RowReads}.
+ *   <li>If there is demand, take rows in the merged order, filter them, and emit them as one list.
+ *   <li>If rows are left but none can be taken, handle the cause. For example, row 7 of log A may
+ *       wait for row 3 of log B, or for A's row 8, which says whether its batches were
+ *       acknowledged. If A has died, {@link UndecidedRows} finds that out instead. {@link Stalls}
+ *       reports long waits.
  * </ol>
  */
 public final class LogCursor {
-  /**
-   * The objects that all readers of a node share.
-   */
+  /** The objects that all readers of a node share. */
   public record Node(
       LogCache logs,
       EntryVerdicts verdicts,
@@ -61,9 +67,7 @@ public final class LogCursor {
       Clocks clocks,
       Measurements measurements) {}
 
-  /**
-   * Runs the cursor's steps one at a time and asynchronously, and receives its output.
-   */
+  /** Runs the cursor's steps one at a time and asynchronously, and receives its output. */
   public interface Host extends Executor {
     boolean hasDemand();
 
@@ -94,9 +98,7 @@ public final class LogCursor {
 
   private final Set<UUID> lookupsInFlight = new HashSet<>(); // writers that findInList looks for
 
-  /**
-   * Null until the reader's offset is validated.
-   */
+  /** Null until the reader's offset is validated. */
   private @Nullable LogMerge openedMerge;
 
   private @Nullable TakenRows openedRows;
@@ -134,9 +136,7 @@ public final class LogCursor {
     onAnswer(listed.thenCompose(done -> logs.check(range.begin())), this::readAwaitedAndOpen);
   }
 
-  /**
-   * Loads the entries that the offset lists as passed while their events were still missing.
-   */
+  /** Loads the entries that the offset lists as passed while their events were still missing. */
   private void readAwaitedAndOpen(KnownWriters known) {
     onAnswer(
         selection
@@ -174,9 +174,7 @@ public final class LogCursor {
     host.execute(this::advance);
   }
 
-  /**
-   * When the stage completes, runs {@code next} on the host, and then {@link #advance}.
-   */
+  /** When the stage completes, runs {@code next} on the host, and then {@link #advance}. */
   private <T> void onAnswer(CompletionStage<T> stage, Consumer<T> next) {
     stage.whenComplete(
         (result, failure) ->
@@ -230,9 +228,7 @@ public final class LogCursor {
     }
   }
 
-  /**
-   * No row can be taken now. Tells {@link Stalls} why, and sets a timer to check again.
-   */
+  /** No row can be taken now. Tells {@link Stalls} why, and sets a timer to check again. */
   private void handleBlockedRows(LogMerge merge) {
     Optional<Duration> recheckDelay = undecidedRows.askForRows(merge); // Resolves overdue rows.
     List<UUID> neededLogs = merge.lacking(); // Another log waits for their next row.

@@ -29,11 +29,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Fetches the rows of the writer logs that one feed reader needs next, from the node's cache if possible. At most one read per log is in flight. Not thread-safe.
+ * Fetches the rows of the writer logs that one feed reader needs next, from the node's cache if
+ * possible. At most one read per log is in flight. Not thread-safe.
  *
- * <p>A reader with a narrow filter first consults the log's <em>summaries</em>, an index of which rows may match. If it needs only row 700 of rows 1–900, it skips to 700, reads that row and the next one, which has its outcome, and skips to 901.
+ * <p>A reader with a narrow filter first consults the log's summaries, an index of which rows may
+ * match. If it needs only row 700 of rows 1–900, it skips to 700, reads that row and the next one,
+ * which has its outcome, and skips to 901.
  *
- * <p>Any reader consults the summaries when it meets a row that retention has deleted, and fails only if it may need that row. Rows that log another writer's batches again are kept with the summaries, because a reader has often had those batches already.
+ * <p>Any reader consults the summaries when it meets a row that retention has deleted, and fails
+ * only if it may need that row. Rows that log another writer's batches again are kept with the
+ * summaries, because a reader has often had those batches already.
  */
 final class RowReads {
   /** A read of more rows takes a whole page, which other readers can share. */
@@ -42,7 +47,8 @@ final class RowReads {
   private static final int PAGE_ROWS = 100;
 
   /**
-   * The rows of a log that the summaries call needed. If the plan was made because a row is {@code deleted}, no unneeded row may be read.
+   * The rows of a log that the summaries call needed. If the plan was made because a row is {@code
+   * deleted}, no unneeded row may be read.
    */
   private record Plan(NeededRows needed, OptionalLong deleted) {}
 

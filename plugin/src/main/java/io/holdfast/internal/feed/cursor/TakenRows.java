@@ -19,9 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes duplicates from the writer log rows that one feed reader takes, and then passes the rows to its {@link RowSelection}. A batch can be in two logs, because a stream's new owner logs it again if the old owner may have failed to. {@link Repeats} finds such batches.
+ * Removes duplicates from the writer log rows that one feed reader takes, and then passes the rows
+ * to its {@link RowSelection}. A batch can be in two logs, because a stream's new owner logs it
+ * again if the old owner may have failed to. {@link Repeats} finds such batches.
  *
- * <p>That is usually immediate. If it needs reads, the row is held here, and the cursor must take no further rows until {@link #passHeld} succeeds. Not thread-safe.
+ * <p>That is usually immediate. If it needs reads, the row is held here, and the cursor must take
+ * no further rows until {@link #passHeld} succeeds. Not thread-safe.
  */
 final class TakenRows {
   private record Findings(Set<Integer> repeated, Runnable prune) {}
@@ -78,9 +81,7 @@ final class TakenRows {
     }
   }
 
-  /**
-   * Passes the held row on if its duplicates are known by now. Returns whether it did.
-   */
+  /** Passes the held row on if its duplicates are known by now. Returns whether it did. */
   boolean passHeld(List<WantedRow> wanted) {
     Held row = held;
     if (row == null || !row.findings().isDone() || row.findings().isCompletedExceptionally()) {

@@ -31,14 +31,22 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one feed reader from waiting for ever at the last row of a dead writer's log. A reader may deliver a row's batches only when their outcomes are known, and normally the next row publishes them. If that row is overdue, this class finds the outcomes from the streams. Not thread-safe.
+ * Keeps one feed reader from waiting for ever at the last row of a dead writer's log. A reader may
+ * deliver a row's batches only when their outcomes are known, and normally the next row publishes
+ * them. If that row is overdue, this class finds the outcomes from the streams. Not thread-safe.
+ *
  * <ol>
- * <li>A writer stores row 7, and dies before row 8 can say which entries were acknowledged.
- * <li>{@link #askForRows} waits for {@code settle-delay}, and then gets a {@link Verdict} for each entry from its stream. It ignores unwanted entries, so their streams cannot block the reader.
- * <li>{@link #passDecided} delivers the valid entries, and advances past row 7.
+ *   <li>A writer stores row 7, and dies before row 8 can say which entries were acknowledged.
+ *   <li>{@link #askForRows} waits for {@code settle-delay}, and then gets a {@link Verdict} for
+ *       each entry from its stream. It ignores unwanted entries, so their streams cannot block the
+ *       reader.
+ *   <li>{@link #passDecided} delivers the valid entries, and advances past row 7.
  * </ol>
  *
- * <p>A single event may be logged before it is stored. If it is missing, the writer's ownership is revoked, so that it can never be acknowledged. If Cassandra refuses that write ({@code UNREVOKED}), the event may still arrive. The reader then moves on, and {@link #askForAwaited} keeps looking for these {@link AwaitedEntries}.
+ * <p>A single event may be logged before it is stored. If it is missing, the writer's ownership is
+ * revoked, so that it can never be acknowledged. If Cassandra refuses that write ({@code
+ * UNREVOKED}), the event may still arrive. The reader then moves on, and {@link #askForAwaited}
+ * keeps looking for these {@link AwaitedEntries}.
  */
 final class UndecidedRows {
   /** Runs {@code next} in turn with the cursor's other work. A failed answer fails the cursor. */
@@ -46,16 +54,12 @@ final class UndecidedRows {
     <T> void then(CompletionStage<T> answer, Consumer<T> next);
   }
 
-  /**
-   * The state of one row that waits for its outcomes.
-   */
+  /** The state of one row that waits for its outcomes. */
   private static final class Wait {
     final UUID writer;
     final LogRow row;
 
-    /**
-     * When the log last grew, or verdicts were last requested.
-     */
+    /** When the log last grew, or verdicts were last requested. */
     Moment since;
 
     long readTo; // How far the log had been read at the last check.
@@ -91,7 +95,10 @@ final class UndecidedRows {
   }
 
   /**
-   * Requests verdicts for the overdue rows. That costs about nine requests per entry, and an overloaded Cassandra makes the rows of all writers overdue. So for logs that may still grow, it asks about one row at a time.
+   * Requests verdicts for the overdue rows. That costs about nine requests per entry, and an
+   * overloaded Cassandra makes the rows of all writers overdue. So for logs that may still grow, it
+   * asks about one row at a time.
+   *
    * @return when to call again; empty if no log waits at an undecided row
    */
   Optional<Duration> askForRows(LogMerge merge) {
@@ -170,9 +177,7 @@ final class UndecidedRows {
     wait.verdicts = verdicts;
   }
 
-  /**
-   * Reports why the reader waits. {@code MISSING} is not reported: it resolves within seconds.
-   */
+  /** Reports why the reader waits. {@code MISSING} is not reported: it resolves within seconds. */
   private void reportStall(UUID writer, LogRow row, int index, Verdict verdict) {
     if (verdict == Verdict.IN_DOUBT) { // Its stream is being taken over.
       stalls.inDoubt(writer, row, index);
@@ -209,9 +214,7 @@ final class UndecidedRows {
     }
   }
 
-  /**
-   * A finite read must deliver only acknowledged events, so it need not wait for missing ones.
-   */
+  /** A finite read must deliver only acknowledged events, so it need not wait for missing ones. */
   private static boolean delaysEnd(Verdict verdict) {
     return verdict == Verdict.VALID || verdict == Verdict.IN_DOUBT;
   }
@@ -223,6 +226,7 @@ final class UndecidedRows {
 
   /**
    * Delivers the awaited events that have arrived, and passes the rows that have their verdicts.
+   *
    * @param wanted gets their events
    * @return whether it has passed a row
    */

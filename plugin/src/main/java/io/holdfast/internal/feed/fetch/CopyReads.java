@@ -36,14 +36,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches events for the feed from their <em>copies</em>. Reading each batch from its own stream costs a request per stream, so writers {@linkplain io.holdfast.internal.writerlog.BatchCopy also store} small batches under a position of their log, called the copy's place. One page holds all copies at one place, from many streams. Thread-safe.
+ * Fetches events for the feed from their copies. Reading each batch from its own stream costs a
+ * request per stream, so writers {@linkplain io.holdfast.internal.writerlog.BatchCopy also store}
+ * small batches under a position of their log, called the copy's place. One page holds all copies
+ * at one place, from many streams. Thread-safe.
  *
- * <p>The readers of an actor system share these pages, and each decodes only the batches that it wants. Copies are only a cache, so nothing fails here: the caller reads a missing batch from its stream.
+ * <p>The readers of an actor system share these pages, and each decodes only the batches that it
+ * wants. Copies are only a cache, so nothing fails here: the caller reads a missing batch from its
+ * stream.
  */
 public final class CopyReads {
-  /**
-   * A read of a stream costs about as much as a read of this many copies.
-   */
+  /** A read of a stream costs about as much as a read of this many copies. */
   private static final int COPIES_PER_STREAM_READ = 20;
 
   /** Bounds a read whose copies are much larger than the previous ones. */
@@ -85,16 +88,16 @@ public final class CopyReads {
     return Math.min(MAX_COPIES, Math.min(PageSize.BYTES, storage.maxReadBytes() / 16) / copyBytes);
   }
 
-  /**
-   * The memory to reserve for this many fetched and decoded copies; at most 1/4 of the budget.
-   */
+  /** The memory to reserve for this many fetched and decoded copies; at most 1/4 of the budget. */
   public Need need(long copies, int decoded) {
     long bytes = Math.max(copies * copyBytes, PageSize.held(decoded, decoded * copyBytes));
     return Need.of(Math.min(storage.maxReadBytes() / 4, bytes));
   }
 
   /**
-   * The number of copies that fetching a log row's batches would bring in, wanted or not. It is 0 if reading the streams is cheaper, because few batches are wanted and few readers could share the rest.
+   * The number of copies that fetching a log row's batches would bring in, wanted or not. It is 0
+   * if reading the streams is cheaper, because few batches are wanted and few readers could share
+   * the rest.
    */
   public int copiesOf(WantedRow row) {
     long wantedBatches = row.entries().size();
@@ -113,15 +116,15 @@ public final class CopyReads {
    */
   public record Copied(List<@Nullable List<EventRow>> batches, long events, long bytes) {}
 
-  /**
-   * Fetches the batches for which {@link #copiesOf} has found copies to be cheaper.
-   */
+  /** Fetches the batches for which {@link #copiesOf} has found copies to be cheaper. */
   public CompletionStage<Copied> read(List<WantedBatch> batches, Lanes lanes, Moment readerBegan) {
     if (readers.getAsInt() <= 1) {
       // Keep only this reader's last pages: a future reader uses none from before its start.
       pages.trimTo(PageSize.BYTES);
     }
-    Lookup lookup = new Lookup(batches, lanes.with(lanesOfReaders.get())); // All readers' lanes, to share pages.
+    Lookup lookup =
+        new Lookup(
+            batches, lanes.with(lanesOfReaders.get())); // All readers' lanes, to share pages.
     return lookup
         .findInPagesSince(readerBegan) // Cached pages first, then fresh ones for the rest.
         .thenCompose(first -> lookup.findInPagesSince(lookup.began))

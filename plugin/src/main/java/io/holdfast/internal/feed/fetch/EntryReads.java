@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Fetches the events of the feed from the table {@code events}, for the batches that have no cached copy. Readers that want the same ranges at the same time share one read, which is common while they all keep up with the feed. Thread-safe.
+ * Fetches the events of the feed from the table {@code events}, for the batches that have no cached
+ * copy. Readers that want the same ranges at the same time share one read, which is common while
+ * they all keep up with the feed. Thread-safe.
  */
 public final class EntryReads {
   private final CassandraStorage storage;
@@ -38,11 +40,13 @@ public final class EntryReads {
   }
 
   /**
-   * Reads up to {@code reserved} bytes, or joins an equal read that began after {@code readerBegan}.
+   * Reads up to {@code reserved} bytes, or joins an equal read that began after {@code
+   * readerBegan}.
    */
   public CompletionStage<Found> read(List<StreamRange> ranges, long reserved, Moment readerBegan) {
     return ranges.isEmpty()
         ? completedFuture(Found.NOTHING)
-        : inFlight.share(ranges, readerBegan, () -> storage.readRanges(ranges, parallelism, reserved));
+        : inFlight.share(
+            ranges, readerBegan, () -> storage.readRanges(ranges, parallelism, reserved));
   }
 }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Positions in all logs at one moment: where a finite reader ends, or one from "now" begins. All
- * events that were acknowledged earlier are before them. No row before them <em>depends</em> on a
- * row after them, that is, must be read after it because a stream has changed its writer.
+ * events that were acknowledged earlier are before them. No row before them depends on a row after
+ * them, that is, must be read after it because a stream has changed its writer.
  *
  * @param lastWriter the number of the last writer at that moment
  * @param positions for each log that had not ended, the position of the first row that is not

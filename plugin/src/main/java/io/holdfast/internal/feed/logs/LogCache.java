@@ -38,13 +38,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Caches the list of writers and the latest rows of each writer's log, for all feed readers of an actor system. Most readers wait at the ends of the logs, so one read can serve them all. Thread-safe.
+ * Caches the list of writers and the latest rows of each writer's log, for all feed readers of an
+ * actor system. Most readers wait at the ends of the logs, so one read can serve them all.
+ * Thread-safe.
  *
- * <p>The cached rows of a log are called its tail here. While there are readers, a tail grows in three ways: when this node writes a row itself, when another writer sends a notification, and when {@link LogPolls} polls. A reader that is behind the tail, or reads a log that has ended, makes its own reads, which others may share for a short time.
+ * <p>The cached rows of a log are called its tail here. While there are readers, a tail grows in
+ * three ways: when this node writes a row itself, when another writer sends a notification, and
+ * when {@link LogPolls} polls. A reader that is behind the tail, or reads a log that has ended,
+ * makes its own reads, which others may share for a short time.
  *
- * <p>A reader registers with {@link #listen}. Whenever it is woken, it tries {@link #latest}, which answers from memory, and then {@link #readShared}. Reads fetch only the {@link Lanes} (groups of streams) that the node's readers want.
+ * <p>A reader registers with {@link #listen}. Whenever it is woken, it tries {@link #latest}, which
+ * answers from memory, and then {@link #readShared}. Reads fetch only the {@link Lanes} (groups of
+ * streams) that the node's readers want.
  *
- * <p>A gap is a missing row that later rows prove to have been stored. It has been deleted or lost, so readers are told instead of waiting for it.
+ * <p>A gap is a missing row that later rows prove to have been stored. It has been deleted or lost,
+ * so readers are told instead of waiting for it.
  */
 public final class LogCache {
   private static final Logger LOG = LoggerFactory.getLogger(LogCache.class);
@@ -161,9 +169,7 @@ public final class LogCache {
     return writers.known();
   }
 
-  /**
-   * Stops caching a log that has ended. Readers read its remaining rows themselves.
-   */
+  /** Stops caching a log that has ended. Readers read its remaining rows themselves. */
   private void dropLog(UUID writer) {
     synchronized (this) {
       tails.remove(writer);
@@ -177,16 +183,12 @@ public final class LogCache {
     tails.clear();
   }
 
-  /**
-   * Fails if no reader of this feed can have reached these positions.
-   */
+  /** Fails if no reader of this feed can have reached these positions. */
   public CompletionStage<KnownWriters> check(LogPositions positions) {
     return new PositionChecks(this, storage, queries).requireReachable(positions);
   }
 
-  /**
-   * Fails if retention has deleted rows that a reader at these positions still needs.
-   */
+  /** Fails if retention has deleted rows that a reader at these positions still needs. */
   public CompletionStage<Void> requireKept(LogPositions positions) {
     return new PositionChecks(this, storage, queries).requireKept(positions.beforeAwaited());
   }
@@ -213,9 +215,7 @@ public final class LogCache {
             });
   }
 
-  /**
-   * The cached rows from a position on: an empty list at the log's end; absent if not cached.
-   */
+  /** The cached rows from a position on: an empty list at the log's end; absent if not cached. */
   public synchronized Optional<List<LogRow>> latest(UUID writer, long from) {
     CachedLogTail tail = tails.get(writer);
     return tail == null ? Optional.empty() : tail.from(from);
@@ -327,9 +327,7 @@ public final class LogCache {
     return storedToByLog.getOrDefault(writer, 0L);
   }
 
-  /**
-   * Reads a page, and wakes the readers if it shows a gap, at which they would wait for ever.
-   */
+  /** Reads a page, and wakes the readers if it shows a gap, at which they would wait for ever. */
   private CompletionStage<LogPage> readPage(UUID writer, long from) {
     return pages
         .read(writer, from, lanes())
@@ -371,7 +369,9 @@ public final class LogCache {
   }
 
   /**
-   * Makes rows that one reader has read the new tail, if they are later than the cached ones. Returns whether the other readers must be woken. Nothing is cached after the last reader has gone, because nothing would extend or evict it.
+   * Makes rows that one reader has read the new tail, if they are later than the cached ones.
+   * Returns whether the other readers must be woken. Nothing is cached after the last reader has
+   * gone, because nothing would extend or evict it.
    */
   private synchronized boolean replaceTailIfLater(UUID writer, long from, LogPage page) {
     CachedLogTail tail = tails.get(writer);
@@ -389,9 +389,7 @@ public final class LogCache {
     return tail != null; // Readers wait only at the end of a tail.
   }
 
-  /**
-   * Adds a row that this node has just written, which saves reading it.
-   */
+  /** Adds a row that this node has just written, which saves reading it. */
   public void written(UUID writer, LogRow row) {
     boolean isNews;
     synchronized (this) {
@@ -468,7 +466,8 @@ public final class LogCache {
   }
 
   /**
-   * Whether a log needs frequent polls: its writer is alive, but has sent no notification for the latest known rows.
+   * Whether a log needs frequent polls: its writer is alive, but has sent no notification for the
+   * latest known rows.
    */
   boolean mayGrowUnannounced(RegisteredWriter writer) {
     Long notified = notifiedEnds.get(writer.id());
@@ -482,7 +481,9 @@ public final class LogCache {
   }
 
   /**
-   * Drops a log's tail if retention has deleted the next row. That happens when this node, or all of its readers, stalled for longer than rows are kept. Readers then make their own reads, and fail.
+   * Drops a log's tail if retention has deleted the next row. That happens when this node, or all
+   * of its readers, stalled for longer than rows are kept. Readers then make their own reads, and
+   * fail.
    */
   CompletionStage<Void> forgetDeleted(UUID writer) {
     return storage

@@ -20,11 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the writer logs for new rows while a node has feed readers. Writers normally announce their rows with notifications, but these can be lost, so polling is the fallback. Polls run one after the other, and need no lock.
+ * Polls the writer logs for new rows while a node has feed readers. Writers normally announce their
+ * rows with notifications, but these can be lost, so polling is the fallback. Polls run one after
+ * the other, and need no lock.
+ *
  * <ul>
- * <li>Each poll reads the logs of active writers that send no notifications.
- * <li>A full poll, which is rarer, reads the logs of all active writers.
- * <li>The logs of writers that have reported being idle, or send no heartbeats, are called resting. Such a writer may still have added a row and died. So these logs are sampled round-robin, one per {@link #SAMPLE_INTERVAL}.
+ *   <li>Each poll reads the logs of active writers that send no notifications.
+ *   <li>A full poll, which is rarer, reads the logs of all active writers.
+ *   <li>The logs of writers that have reported being idle, or send no heartbeats, are called
+ *       resting. Such a writer may still have added a row and died. So these logs are sampled
+ *       round-robin, one per {@link #SAMPLE_INTERVAL}.
  * </ul>
  */
 final class LogPolls {
@@ -35,9 +40,7 @@ final class LogPolls {
   /** How often to check whether rows were deleted that readers still wait for. */
   private static final Duration DELETION_INTERVAL = Duration.ofMinutes(5);
 
-  /**
-   * A writer's report that it is idle is trusted for this long. Live writers renew it sooner.
-   */
+  /** A writer's report that it is idle is trusted for this long. Live writers renew it sooner. */
   private static final Duration IDLE_REPORT_AGE = Duration.ofSeconds(30);
 
   private enum Task {

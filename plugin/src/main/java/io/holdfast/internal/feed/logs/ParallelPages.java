@@ -23,9 +23,9 @@ import java.util.concurrent.CompletionStage;
  * events. Larger pages are not an option: Cassandra cannot limit their bytes, and its guardrails
  * may refuse them.
  *
- * <p>A <em>run</em> is a sequence of full pages of small rows, each beginning where the last one
- * ended. A read that continues a run requests a fifth as many pages as the run has, within limits.
- * So short reads and readers at the end of a log send no additional requests. Thread-safe.
+ * <p>A run is a sequence of full pages of small rows, each beginning where the last one ended. A
+ * read that continues a run requests a fifth as many pages as the run has, within limits. So short
+ * reads and readers at the end of a log send no additional requests. Thread-safe.
  */
 final class ParallelPages {
   /** The request for one page. */

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Refuses a reader's offset that is ahead of the logs, or needs deleted rows. Thread-safe.
  *
  * <p>The offset's {@link LogPositions} name writers by their numbers. In each log that the reader
- * has not finished, the <em>position</em> is its next row; it has <em>used</em> the rows before.
+ * has not finished, the position is its next row; it has used the rows before.
  */
 final class PositionChecks {
   /** How many ended logs, of which a reader has read nothing, are checked before it begins. */

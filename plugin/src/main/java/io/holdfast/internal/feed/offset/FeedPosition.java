@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  * The content of a feed offset; {@linkplain io.holdfast.internal.feed.offset the package} has an
  * example. Immutable.
  *
- * <p>It has one of three forms. Most offsets have {@code logPositions}. A <em>merged</em> one has
- * an offset for each range of slices. <em>Unresolved</em> are {@link #NOW}, {@link #STREAMS_FIRST}
- * and a time, which the feed turns into positions when a reader begins. The methods for a
- * <em>single log</em> serve stores in memory.
+ * <p>It has one of three forms. Most offsets have {@code logPositions}. A merged one has an offset
+ * for each range of slices. Unresolved are {@link #NOW}, {@link #STREAMS_FIRST} and a time, which
+ * the feed turns into positions when a reader begins. The methods for a single log serve stores in
+ * memory.
  *
- * <p>Positions <em>name</em> an event if they end just after it, within a row or a stream. They
- * <em>await</em> an entry if the reader has passed its row before its event was stored.
+ * <p>Positions name an event if they end just after it, within a row or a stream. They await an
+ * entry if the reader has passed its row before its event was stored.
  */
 public final class FeedPosition extends FeedOffset {
   private static final int BETWEEN_EVENTS = 0;

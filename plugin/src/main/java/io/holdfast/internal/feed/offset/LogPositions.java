@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param unread the numbers of the writers of whose logs no row has been used
  * @param positions for each other log, by its writer's number, the position of the first row that
  *     is not completely used; never the first row of the log
- * @param positionInRow the part of one row that has been used; it is the first row of its log that is
- *     not completely used
+ * @param positionInRow the part of one row that has been used; it is the first row of its log that
+ *     is not completely used
  * @param streams how far the streams have been read, if they are to be read before the logs; {@code
  *     null} if there are only logs to read
  * @param awaited early entries that the reader has passed while their events were missing. It still
@@ -90,7 +90,7 @@ public record LogPositions(
     return new LogPositions(nextWriter, unread, positions, event, null, awaited, decided);
   }
 
-  /** Whether these positions <em>name</em> the last used event: in a row, or in a stream. */
+  /** Whether these positions name the last used event: in a row, or in a stream. */
   boolean namesEvent() {
     return positionInRow != null || (streams != null && !streams.equals(StreamPlace.BEGINNING));
   }
@@ -172,6 +172,7 @@ public record LogPositions(
       earlier.put(writer, position);
     }
     NumberRanges nowUnread = needsWholeLog ? unread.with(writer, writer) : unread;
-    return new LogPositions(nextWriter, nowUnread, earlier, positionInRow, streams, awaited, List.of());
+    return new LogPositions(
+        nextWriter, nowUnread, earlier, positionInRow, streams, awaited, List.of());
   }
 }

@@ -19,7 +19,9 @@ final class LogPositionsText {
 
   private static final String AWAITED = "@w";
 
-  /** The flags of a {@link PositionInRow} are leading zeros, which earlier builds accept and drop. */
+  /**
+   * The flags of a {@link PositionInRow} are leading zeros, which earlier builds accept and drop.
+   */
   private static final String FLAG = "0";
 
   private static final String LEFT_OUT = FLAG + FLAG;
@@ -41,7 +43,9 @@ final class LogPositionsText {
     if (positionInRow != null) {
       text.append('@').append(positionInRow.keepsAwaited() ? FLAG : "");
       text.append(positionInRow.writer()).append('.').append(positionInRow.entry());
-      text.append('.').append(positionInRow.isLastMatch() ? FLAG : "").append(positionInRow.sequenceNr());
+      text.append('.')
+          .append(positionInRow.isLastMatch() ? FLAG : "")
+          .append(positionInRow.sequenceNr());
     }
     StreamPlace streams = logPositions.streams();
     if (streams != null) {

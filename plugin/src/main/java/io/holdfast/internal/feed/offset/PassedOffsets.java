@@ -8,11 +8,11 @@ import io.holdfast.feed.ParkedEvent;
 import java.util.stream.LongStream;
 
 /**
- * A subscription <em>parks</em> an event whose handler keeps failing, for a later replay. Its
- * reader and that replay must not both get the event. This class tells whether the reader is past
- * it, by comparing their {@linkplain io.holdfast.internal.feed.offset offsets}. An offset has a
- * position in each log, so the reader must be at least as far in all of them. For example, {@code
- * 3:1.9,2.5} has reached {@code 3:1.8,2.5}, but {@code 3:1.9,2.4} has not.
+ * A subscription parks an event whose handler keeps failing, for a later replay. Its reader and
+ * that replay must not both get the event. This class tells whether the reader is past it, by
+ * comparing their {@linkplain io.holdfast.internal.feed.offset offsets}. An offset has a position
+ * in each log, so the reader must be at least as far in all of them. For example, {@code 3:1.9,2.5}
+ * has reached {@code 3:1.8,2.5}, but {@code 3:1.9,2.4} has not.
  */
 public final class PassedOffsets {
   private PassedOffsets() {}

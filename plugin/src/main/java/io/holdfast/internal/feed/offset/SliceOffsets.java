@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.apache.pekko.persistence.query.Offset;
 
 /**
- * A <em>merged</em> offset: one offset, or place, for each range of slices that was read
- * separately, as in {@code slices:0-511:2:1.40@@512-1023:2:1.70}. Immutable.
+ * A merged offset: one offset, or place, for each range of slices that was read separately, as in
+ * {@code slices:0-511:2:1.40@@512-1023:2:1.70}. Immutable.
  *
  * @param ranges in the order of their slices, without a gap. None has a merged offset
  */

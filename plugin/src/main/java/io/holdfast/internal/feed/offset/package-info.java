@@ -4,7 +4,7 @@
  *
  * <p>Writers are numbered from 1. Each has a log of rows, a row has entries, and an entry stands
  * for a batch of events. An offset ({@link FeedPosition}) says how much of each log a reader has
- * <em>used</em>, that is, delivered or skipped. For example, {@code 7:2.40,4-5@2.3.17@p1} means:
+ * used, that is, delivered or skipped. For example, {@code 7:2.40,4-5@2.3.17@p1} means:
  *
  * <pre>{@code
  * 7        the logs from writer 7 on are not begun                   nextWriter
@@ -14,10 +14,10 @@
  * p1       event 17 is split, and only its first part is used        usedEventParts
  * }</pre>
  *
- * <p>So a {@link PositionInRow} is a part of a <em>row</em>, while upcasters and adapters split an
+ * <p>So a {@link PositionInRow} is a part of a row, while upcasters and adapters split an
  * <em>event</em> into parts. A reader that scans all streams before the logs has a {@link
- * StreamPlace} instead of a used part. A <em>merged</em> offset ({@link SliceOffsets}) has a whole
- * offset for each range of slices.
+ * StreamPlace} instead of a used part. A merged offset ({@link SliceOffsets}) has a whole offset
+ * for each range of slices.
  *
  * <p>Offsets are stored, so this syntax may only grow:
  *
@@ -42,7 +42,8 @@
  *   <li><code>slices:min-max:offset&#64;&#64;min-max:offset…</code> is a merged offset.
  * </ul>
  *
- * <p><b>Tests.</b> In this package, start with {@code FeedPositionTest} and {@code NumberRangesTest}. In {@code dev/integration-tests}, see {@code it.query.ExactResumptionTest}.
+ * <p><b>Tests.</b> In this package, start with {@code FeedPositionTest} and {@code
+ * NumberRangesTest}. In {@code dev/integration-tests}, see {@code it.query.ExactResumptionTest}.
  */
 @NullMarked
 package io.holdfast.internal.feed.offset;

@@ -20,13 +20,20 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Manages the writer logs that one feed reader is reading: it opens and closes them, and advances the reader's position in each. {@link MergedLogs} puts their rows in order. Not thread-safe.
+ * Manages the writer logs that one feed reader is reading: it opens and closes them, and advances
+ * the reader's position in each. {@link MergedLogs} puts their rows in order. Not thread-safe.
  *
- * <p>Each start of a node creates a new log, so there may be thousands, but a log costs nothing until it is opened. The logs of running writers (living logs) are opened at once. Those that have ended are opened a few at a time: the oldest first, and any on which rows of other logs depend.
+ * <p>Each start of a node creates a new log, so there may be thousands, but a log costs nothing
+ * until it is opened. The logs of running writers (living logs) are opened at once. Those that have
+ * ended are opened a few at a time: the oldest first, and any on which rows of other logs depend.
  *
- * <p>For the reader, a log is unread until it has passed a row, and finished when it has passed all. A reader's range may stop before a log's end; {@code isAtEnd} always refers to that range. Positions identify a log by its writer's number. A reader that resumes in the middle of a row also has a {@link PositionInRow}.
+ * <p>For the reader, a log is unread until it has passed a row, and finished when it has passed
+ * all. A reader's range may stop before a log's end; {@code isAtEnd} always refers to that range.
+ * Positions identify a log by its writer's number. A reader that resumes in the middle of a row
+ * also has a {@link PositionInRow}.
  *
- * <p>The reader's cursor repeats these calls: {@link #update} the open logs, {@link #add} rows to each that {@link #needsRows}, {@link #take} the next row, and {@link #pass} it.
+ * <p>The reader's cursor repeats these calls: {@link #update} the open logs, {@link #add} rows to
+ * each that {@link #needsRows}, {@link #take} the next row, and {@link #pass} it.
  */
 public final class LogMerge {
   /** A log is read further when at most this many of its rows are left. */
@@ -74,7 +81,9 @@ public final class LogMerge {
   }
 
   /**
-   * Closes finished logs, and opens those of new writers, more ended ones, and any that rows depend on.
+   * Closes finished logs, and opens those of new writers, more ended ones, and any that rows depend
+   * on.
+   *
    * @param unknown gets the writers that rows depend on, but that are not in the list
    */
   public void update(Consumer<UUID> unknown) {
@@ -150,7 +159,9 @@ public final class LogMerge {
   }
 
   /**
-   * The position at which the reader finishes a log; empty if the log has not ended. If other nodes have closed the log, the reader may already have begun a row after its end. It then completes that row.
+   * The position at which the reader finishes a log; empty if the log has not ended. If other nodes
+   * have closed the log, the reader may already have begun a row after its end. It then completes
+   * that row.
    */
   private OptionalLong finishOf(UUID id) {
     long number = numberOf(id);
@@ -170,7 +181,8 @@ public final class LogMerge {
 
   /** Whether the reader knows of a row that it has not taken. */
   public boolean isBehind() {
-    return positions.positionInRow() != null || open.keySet().stream().anyMatch(this::hasUntakenRow);
+    return positions.positionInRow() != null
+        || open.keySet().stream().anyMatch(this::hasUntakenRow);
   }
 
   private boolean hasUntakenRow(UUID id) {
@@ -205,9 +217,7 @@ public final class LogMerge {
     return Math.max(range.endOf(id).orElse(0L), finishOf(id).orElse(0L));
   }
 
-  /**
-   * Whether the outcomes of all buffered rows of a log are known.
-   */
+  /** Whether the outcomes of all buffered rows of a log are known. */
   public boolean areAllFinal(UUID id) {
     return merged.areAllFinal(id);
   }
@@ -228,6 +238,7 @@ public final class LogMerge {
 
   /**
    * The next row, if one may be taken. A partly delivered row comes before all others.
+   *
    * @param reading the logs with a read in flight, which may turn out to have the oldest row
    */
   public Optional<Taken> take(Set<UUID> reading) {
@@ -239,9 +250,7 @@ public final class LogMerge {
     return reading.stream().anyMatch(this::isDrained) ? Optional.empty() : merged.take();
   }
 
-  /**
-   * The next row of a log, if all that it waits for is a later row with its entries' outcomes.
-   */
+  /** The next row of a log, if all that it waits for is a later row with its entries' outcomes. */
   public Optional<LogRow> undecided(UUID id) {
     PositionInRow used = positions.positionInRow();
     return open.containsKey(id) && (used == null || used.writer() == numberOf(id))
@@ -249,16 +258,12 @@ public final class LogMerge {
         : Optional.empty();
   }
 
-  /**
-   * Takes the {@link #undecided} row, given the indexes of the entries to skip.
-   */
+  /** Takes the {@link #undecided} row, given the indexes of the entries to skip. */
   public Taken decide(UUID id, Set<Integer> voided) {
     return merged.decide(id, voided);
   }
 
-  /**
-   * Advances the reader's position past a row that was taken.
-   */
+  /** Advances the reader's position past a row that was taken. */
   public void pass(Taken taken) {
     positions.use(numberOf(taken.writer()), taken.row().position(), taken.next());
     finishIfAllPassed(taken.writer());

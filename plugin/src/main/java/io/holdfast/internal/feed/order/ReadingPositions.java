@@ -18,11 +18,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One feed reader's current position in every writer log. It advances row by row, and {@link #current} takes the immutable snapshot, {@link LogPositions}, from which offsets are made. Not thread-safe.
+ * One feed reader's current position in every writer log. It advances row by row, and {@link
+ * #current} takes the immutable snapshot, {@link LogPositions}, from which offsets are made. Not
+ * thread-safe.
  *
- * <p>Writers are numbered. To keep offsets short, only partly read logs have an entry in {@code positions}. A log is unread if its number is in {@code unread}, or is at least {@code nextWriter}. All other logs are finished.
+ * <p>Writers are numbered. To keep offsets short, only partly read logs have an entry in {@code
+ * positions}. A log is unread if its number is in {@code unread}, or is at least {@code
+ * nextWriter}. All other logs are finished.
  *
- * <p>Two lists cover rare cases after a writer's crash. {@code awaited} has passed entries whose events may still arrive. {@code decided} has rows whose outcomes the reader determined itself, so that it does not deliver their batches again from another log.
+ * <p>Two lists cover rare cases after a writer's crash. {@code awaited} has passed entries whose
+ * events may still arrive. {@code decided} has rows whose outcomes the reader determined itself, so
+ * that it does not deliver their batches again from another log.
  */
 public final class ReadingPositions {
   private long nextWriter;
@@ -33,9 +39,7 @@ public final class ReadingPositions {
   private List<DecidedRow> decided;
   private final Set<Long> closed = new HashSet<>();
 
-  /**
-   * The cached snapshot; {@code null} after a change.
-   */
+  /** The cached snapshot; {@code null} after a change. */
   private @Nullable LogPositions current;
 
   public ReadingPositions(LogPositions begin) {
@@ -47,9 +51,7 @@ public final class ReadingPositions {
     this.decided = begin.decided();
   }
 
-  /**
-   * A snapshot of the positions, between two rows.
-   */
+  /** A snapshot of the positions, between two rows. */
   public LogPositions current() {
     LogPositions now = current;
     if (now == null) {
@@ -69,23 +71,17 @@ public final class ReadingPositions {
     return unread;
   }
 
-  /**
-   * Where the reader resumes within its next row; null if it starts between rows.
-   */
+  /** Where the reader resumes within its next row; null if it starts between rows. */
   public @Nullable PositionInRow positionInRow() {
     return positionInRow;
   }
 
-  /**
-   * The numbers of the partly read logs.
-   */
+  /** The numbers of the partly read logs. */
   List<Long> begun() {
     return List.copyOf(positions.keySet());
   }
 
-  /**
-   * The position of the next row in a log that is not finished.
-   */
+  /** The position of the next row in a log that is not finished. */
   public long of(long writer) {
     return positions.getOrDefault(writer, LogRow.FIRST_POSITION);
   }
@@ -102,9 +98,7 @@ public final class ReadingPositions {
     current = null;
   }
 
-  /**
-   * Advances past a row, and any rows that were skipped with it.
-   */
+  /** Advances past a row, and any rows that were skipped with it. */
   void use(long writer, long position, long next) {
     assert position == of(writer) && !isFinished(writer)
         : WHOLE_FEED.violated("an offset moves row by row", current());

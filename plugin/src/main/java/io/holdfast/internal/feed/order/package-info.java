@@ -2,7 +2,8 @@
 /**
  * Stage 3 of the feed: merges the rows of all logs for one reader, and keeps its positions.
  *
- * <p><b>Tests.</b> In this module, see {@code internal.feed.FeedSimulationTest}. In {@code dev/integration-tests}, see {@code it.query.ManyWritersTest}.
+ * <p><b>Tests.</b> In this module, see {@code internal.feed.FeedSimulationTest}. In {@code
+ * dev/integration-tests}, see {@code it.query.ManyWritersTest}.
  */
 @NullMarked
 package io.holdfast.internal.feed.order;

@@ -25,9 +25,12 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream stage that turns selected rows of the writer logs into their events. Incoming rows queue up in {@link WantedEvents}, from which {@link ReadAhead} fetches pages of events.
+ * The stream stage that turns selected rows of the writer logs into their events. Incoming rows
+ * queue up in {@link WantedEvents}, from which {@link ReadAhead} fetches pages of events.
  *
- * <p>It also applies backpressure. A page holds memory in the node's budget for reads until its last event has been consumed and the reader asks for more. If the reader consumed its last page slowly, nothing is prefetched and no more rows are pulled until it asks.
+ * <p>It also applies backpressure. A page holds memory in the node's budget for reads until its
+ * last event has been consumed and the reader asks for more. If the reader consumed its last page
+ * slowly, nothing is prefetched and no more rows are pulled until it asks.
  */
 public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedRow>> {
   private final Inlet<List<WantedRow>> in = Inlet.create("FeedPages.in");

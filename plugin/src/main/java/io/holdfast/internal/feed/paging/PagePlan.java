@@ -16,9 +16,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the reads for one page of the feed, and puts their results back into the feed's order. Consecutive batches of a stream are merged into one range, which saves requests. A batch needs no read if its events were already found in a <em>copy</em>, the cache of small batches.
+ * Plans the reads for one page of the feed, and puts their results back into the feed's order.
+ * Consecutive batches of a stream are merged into one range, which saves requests. A batch needs no
+ * read if its events were already found in a <em>copy</em>, the cache of small batches.
  *
- * <p>For example, events 1–2 of stream a, 7 of b, and 3 of a become the {@link #ranges} a:1–3 and b:7. If only the first range fits into memory, the {@link #page} has a:1–2. Its rest is b:7 and a:3, because a:3 must not overtake b:7.
+ * <p>For example, events 1–2 of stream a, 7 of b, and 3 of a become the {@link #ranges} a:1–3 and
+ * b:7. If only the first range fits into memory, the {@link #page} has a:1–2. Its rest is b:7 and
+ * a:3, because a:3 must not overtake b:7.
  */
 final class PagePlan {
   /**
@@ -40,9 +44,7 @@ final class PagePlan {
   /** For each batch without a copy, the index of its range. */
   private final int[] rangeOf;
 
-  /**
-   * {@code copies} has each batch's copied events, or null. It is empty if no batch has a copy.
-   */
+  /** {@code copies} has each batch's copied events, or null. It is empty if no batch has a copy. */
   PagePlan(List<WantedBatch> batches, List<@Nullable List<EventRow>> copies) {
     this.batches = batches;
     this.copies = copies;
@@ -80,7 +82,8 @@ final class PagePlan {
   private Part sourceOf(int batch, List<Part> readOfRanges) {
     List<EventRow> copy = copyOf(batch);
     if (copy != null) {
-      return new Part(copy, batches.get(batch).selected().entry().lastSequenceNr(), /* deletedTo= */ 0);
+      return new Part(
+          copy, batches.get(batch).selected().entry().lastSequenceNr(), /* deletedTo= */ 0);
     }
     return rangeOf[batch] < readOfRanges.size() ? readOfRanges.get(rangeOf[batch]) : UNREAD;
   }
@@ -104,7 +107,8 @@ final class PagePlan {
         EventRow event = source.rows().get(next++);
         if (event.sequenceNr() >= first
             && filter.includes(event.persistenceId(), event.type(), event.tags())) {
-          events.add(new FeedRow(event, batch.row().offsetAfter(batch.selected(), event.sequenceNr())));
+          events.add(
+              new FeedRow(event, batch.row().offsetAfter(batch.selected(), event.sequenceNr())));
           bytes += event.sizeInBytes();
           lastMatched = i;
         }

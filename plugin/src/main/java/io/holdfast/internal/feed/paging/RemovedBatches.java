@@ -36,7 +36,8 @@ public final class RemovedBatches {
       return true;
     }
     for (WantedBatch batch : batches) {
-      if (known.isSuspect(batch.selected().entry()) && !present.contains(batch.selected().entry())) {
+      if (known.isSuspect(batch.selected().entry())
+          && !present.contains(batch.selected().entry())) {
         return true;
       }
     }
@@ -56,7 +57,10 @@ public final class RemovedBatches {
     Set<LogEntry> removed = ConcurrentHashMap.newKeySet();
     return Stages.atATime(
             PARALLEL_READS,
-            batches.stream().map(batch -> batch.selected().entry()).filter(streams::isSuspect).toList(),
+            batches.stream()
+                .map(batch -> batch.selected().entry())
+                .filter(streams::isSuspect)
+                .toList(),
             entry ->
                 (present.contains(entry) ? completedFuture(false) : streams.isRemoved(entry))
                     .thenApply(isRemoved -> (isRemoved ? removed : found).add(entry)))
@@ -64,7 +68,9 @@ public final class RemovedBatches {
             read -> {
               emptied = streams;
               present = found;
-              return batches.stream().filter(one -> !removed.contains(one.selected().entry())).toList();
+              return batches.stream()
+                  .filter(one -> !removed.contains(one.selected().entry()))
+                  .toList();
             });
   }
 }

@@ -27,17 +27,26 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
 /**
- * The queue of batches that one feed reader has selected from the writer logs, and a cursor that fetches their events page by page. {@link FeedPages} adds rows and asks for pages; rows may be added while a page is read.
+ * The queue of batches that one feed reader has selected from the writer logs, and a cursor that
+ * fetches their events page by page. {@link FeedPages} adds rows and asks for pages; rows may be
+ * added while a page is read.
  *
- * <p>Most events come from <em>copies</em>: writers store small batches a second time, in the order of their log, so that one request fetches many. The other batches are read from their streams. A {@link PagePlan} plans those reads, and restores the feed's order.
+ * <p>Most events come from copies: writers store small batches a second time, in the order of their
+ * log, so that one request fetches many. The other batches are read from their streams. A {@link
+ * PagePlan} plans those reads, and restores the feed's order.
  *
- * <p>The sizes of events are unknown before the read. So a page takes as many batches as the {@link Estimate} allows, and reserves memory for them. If they do not fit, the page is truncated, and the remaining batches return to the queue.
+ * <p>The sizes of events are unknown before the read. So a page takes as many batches as the {@link
+ * Estimate} allows, and reserves memory for them. If they do not fit, the page is truncated, and
+ * the remaining batches return to the queue.
  */
 public final class WantedEvents implements PageCursor<FeedRow> {
   /**
    * The sizes to expect, from the previous page. A page without events halves them.
+   *
    * @param eventBytes the average size of an event
-   * @param maxEvents after a truncated page, only twice the events that did fit. Streams are read in parallel but delivered in order, so everything after a truncation is wasted and read again
+   * @param maxEvents after a truncated page, only twice the events that did fit. Streams are read
+   *     in parallel but delivered in order, so everything after a truncation is wasted and read
+   *     again
    * @param largestRow the bytes of the largest recent row; falls by at most half with each page
    */
   private record Estimate(long eventBytes, long maxEvents, int largestRow) {
@@ -89,14 +98,13 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     // A read fetches all copies of a row, wanted or not. Its wanted batches share that cost.
     double copiesPerBatch = (double) copyReads.copiesOf(row) / row.entries().size();
     for (SelectedEntry selected : row.entries()) {
-      unread.add(new WantedBatch(row, selected, selected.entry().copy() == null ? 0 : copiesPerBatch));
+      unread.add(
+          new WantedBatch(row, selected, selected.entry().copy() == null ? 0 : copiesPerBatch));
       size += unread.getLast().size();
     }
   }
 
-  /**
-   * The number of queued events or copies, which limits how far the reader runs ahead.
-   */
+  /** The number of queued events or copies, which limits how far the reader runs ahead. */
   synchronized long size() {
     return size;
   }
@@ -124,12 +132,11 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     return requestFor(batches, copies);
   }
 
-  /**
-   * Describes the read and the memory that it needs. The batches stay queued until it is sent.
-   */
+  /** Describes the read and the memory that it needs. The batches stay queued until it is sent. */
   private Request<FeedRow> requestFor(List<WantedBatch> batches, double copiesToFetch) {
     String operation = EventPages.operation(batches.get(0).selected().entry().persistenceId());
-    if (removed.needsCheck(batches)) { // First drops the batches of streams that a truncation has emptied.
+    if (removed.needsCheck(
+        batches)) { // First drops the batches of streams that a truncation has emptied.
       return new Request<>(
           operation,
           Need.of(0),
@@ -141,19 +148,23 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     }
     if (copiesToFetch > 0) {
       Need need = copyReads.need((long) copiesToFetch, /* decoded= */ batches.size());
-      return new Request<>(operation, need, reservation -> readCopies(dequeue(batches), reservation));
+      return new Request<>(
+          operation, need, reservation -> readCopies(dequeue(batches), reservation));
     }
     PagePlan plan = new PagePlan(batches, /* copies= */ List.of());
     Need need = streamReads.need(plan.ranges(), estimate.largestRow());
     long heldByCopies = 0;
     return new Request<>(
-        operation, need, reservation -> readStreams(dequeue(batches), plan, reservation, heldByCopies));
+        operation,
+        need,
+        reservation -> readStreams(dequeue(batches), plan, reservation, heldByCopies));
   }
 
   /**
    * Reads the copies, and then grows the reservation for the other batches, which may be refused.
    */
-  private CompletionStage<List<FeedRow>> readCopies(List<WantedBatch> batches, Reservation reservation) {
+  private CompletionStage<List<FeedRow>> readCopies(
+      List<WantedBatch> batches, Reservation reservation) {
     Lanes lanes = Lanes.ofSlices(filter.sliceRange().min(), filter.sliceRange().max());
     return copyReads
         .read(batches, lanes, readerBegan)
@@ -168,9 +179,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
             });
   }
 
-  /**
-   * Reads the batches without copies from their streams, within the remaining reserved memory.
-   */
+  /** Reads the batches without copies from their streams, within the remaining reserved memory. */
   private CompletionStage<List<FeedRow>> readStreams(
       List<WantedBatch> batches, PagePlan plan, Reservation reservation, long heldByCopies) {
     return streamReads

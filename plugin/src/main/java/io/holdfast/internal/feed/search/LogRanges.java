@@ -24,8 +24,8 @@ import java.util.function.Predicate;
  * of logging, which differs from that of its events:
  *
  * <ul>
- *   <li>When a writer <em>issues</em> a batch, the events' times are within its {@link TimeSkew} of
- *       its log's time.
+ *   <li>When a writer issues a batch, the events' times are within its {@link TimeSkew} of its
+ *       log's time.
  *   <li>An issued batch may be logged at any later time. Until then, it holds back the {@link
  *       LogRow#deletableTo} of its writer's rows. So the range ends where that has moved on.
  *   <li>Another writer may adopt the batch, days later. It leaves a pointer at the position of the

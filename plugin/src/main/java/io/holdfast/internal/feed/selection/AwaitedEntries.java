@@ -31,11 +31,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The writer log entries that one feed reader has passed although their events were missing and may still arrive. Not thread-safe.
+ * The writer log entries that one feed reader has passed although their events were missing and may
+ * still arrive. Not thread-safe.
  *
- * <p>A single event is logged in parallel with its own write. If the event stays missing, a reader normally rules it out by revoking the writer's ownership of the stream. A reader that cannot write to Cassandra moves on instead, so that it gets the other events.
+ * <p>A single event is logged in parallel with its own write. If the event stays missing, a reader
+ * normally rules it out by revoking the writer's ownership of the stream. A reader that cannot
+ * write to Cassandra moves on instead, so that it gets the other events.
  *
- * <p>Its offsets then list these entries, so that no late event is lost, even across a restart. Such an event is delivered when it appears in its stream, and at the latest before the stream's next event.
+ * <p>Its offsets then list these entries, so that no late event is lost, even across a restart.
+ * Such an event is delivered when it appears in its stream, and at the latest before the stream's
+ * next event.
  */
 public final class AwaitedEntries {
   public record Awaited(EntryPlace place, UUID writer, LogRow row) {
@@ -44,9 +49,7 @@ public final class AwaitedEntries {
     }
   }
 
-  /**
-   * An entry, and the latest finding on whether its event is stored.
-   */
+  /** An entry, and the latest finding on whether its event is stored. */
   private record Known(Awaited awaited, Verdict verdict) {}
 
   private final ReadingPositions positions; // writes the awaited entries into offsets
@@ -143,7 +146,9 @@ public final class AwaitedEntries {
   }
 
   /**
-   * Returns the entries that must be delivered before a row, because the row continues their streams. Suppose event 5 is awaited. If the row logs event 6, even as failed, event 5 must be stored by now. Entries that the row itself logs again are added to {@code relogged} instead.
+   * Returns the entries that must be delivered before a row, because the row continues their
+   * streams. Suppose event 5 is awaited. If the row logs event 6, even as failed, event 5 must be
+   * stored by now. Entries that the row itself logs again are added to {@code relogged} instead.
    */
   List<Awaited> overtakenBy(Taken taken, List<Awaited> relogged) {
     LogRow row = taken.row();

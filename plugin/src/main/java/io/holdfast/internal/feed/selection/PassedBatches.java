@@ -26,13 +26,12 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tells whether a reader at some positions has delivered a batch from another row. A wrong yes
- * would lose an event, so an entry counts only if <em>every</em> reader that has passed it got its
- * batch:
+ * would lose an event, so an entry counts only if every reader that has passed it got its batch:
  *
  * <ul>
  *   <li>An adoption always counts. {@link BatchPointer}s lead to it.
- *   <li>The <em>original</em> entry, in the log of the batch's writer, counts if it is
- *       acknowledged, and not awaited.
+ *   <li>The original entry, in the log of the batch's writer, counts if it is acknowledged, and not
+ *       awaited.
  *   <li>In a finished log, no row counts that lies at or after the limit of a closing.
  * </ul>
  *

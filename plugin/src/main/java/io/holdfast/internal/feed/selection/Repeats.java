@@ -21,9 +21,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Finds the batches in a writer log row that one feed reader has already delivered, in this run or before its starting offset. A batch can be logged twice: if its writer dies, the stream's next owner <em>adopts</em> it, that is, logs it again in its own log.
+ * Finds the batches in a writer log row that one feed reader has already delivered, in this run or
+ * before its starting offset. A batch can be logged twice: if its writer dies, the stream's next
+ * owner <em>adopts</em> it, that is, logs it again in its own log.
  *
- * <p>There are two sources. {@link DecidedRows} has the batches that the reader delivered without their writer's acknowledgement. For all others, {@link PassedBatches} can look the answer up. That costs reads, so it is asked only about adopted entries, and about original entries whose adoption the reader may have passed first. The reader remembers the adoptions of this run. It learns of earlier ones from each log's pointers, the records that lead from a batch to its adoption.
+ * <p>There are two sources. {@link DecidedRows} has the batches that the reader delivered without
+ * their writer's acknowledgement. For all others, {@link PassedBatches} can look the answer up.
+ * That costs reads, so it is asked only about adopted entries, and about original entries whose
+ * adoption the reader may have passed first. The reader remembers the adoptions of this run. It
+ * learns of earlier ones from each log's pointers, the records that lead from a batch to its
+ * adoption.
  *
  * <p>The reader must not advance, or call again, until it has the answer.
  */
@@ -34,7 +41,8 @@ public final class Repeats {
   private final RowSelection selection;
 
   /**
-   * The last writer at the reader's start. Batches of later ones cannot have been adopted before it.
+   * The last writer at the reader's start. Batches of later ones cannot have been adopted before
+   * it.
    */
   private final long lastEarlierWriter;
 

@@ -22,11 +22,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Applies one feed reader's filter to each row of the writer logs, and advances the reader's positions past the row. A row lists batches of events. The matching ones become a {@link WantedRow}, whose events a later stage fetches. Not thread-safe.
+ * Applies one feed reader's filter to each row of the writer logs, and advances the reader's
+ * positions past the row. A row lists batches of events. The matching ones become a {@link
+ * WantedRow}, whose events a later stage fetches. Not thread-safe.
  *
- * <p>This class also defines each event's offset. It consists of the positions before the row and a {@link PositionInRow} such as "entry 3, event 17", after which a restarted reader resumes. The row's last event gets the positions after the row.
+ * <p>This class also defines each event's offset. It consists of the positions before the row and a
+ * {@link PositionInRow} such as "entry 3, event 17", after which a restarted reader resumes. The
+ * row's last event gets the positions after the row.
  *
- * <p>Rarely, a reader must pass an entry whose event is not stored yet but may still arrive. Such entries are kept in {@link AwaitedEntries}, and delivered later.
+ * <p>Rarely, a reader must pass an entry whose event is not stored yet but may still arrive. Such
+ * entries are kept in {@link AwaitedEntries}, and delivered later.
  */
 public record RowSelection(
     String storeId,
@@ -37,8 +42,11 @@ public record RowSelection(
     Clocks clocks,
     Measurements measurements) {
   /**
-   * Advances the positions past a row. If the row continues the stream of an awaited event, that event is delivered first.
-   * @param isDecided whether the reader determined the outcome of any valid entry itself, because the writer did not publish it
+   * Advances the positions past a row. If the row continues the stream of an awaited event, that
+   * event is delivered first.
+   *
+   * @param isDecided whether the reader determined the outcome of any valid entry itself, because
+   *     the writer did not publish it
    * @param missing the row's entries whose events are missing but may still arrive
    * @param wanted gets the events to deliver
    */
@@ -56,9 +64,7 @@ public record RowSelection(
     selectAndPass(taken, isDecided, relogged, logs).ifPresent(wanted::add);
   }
 
-  /**
-   * Delivers awaited entries whose events have arrived. Each has one event, and so one offset.
-   */
+  /** Delivers awaited entries whose events have arrived. Each has one event, and so one offset. */
   public void deliver(List<Awaited> arrived, List<WantedRow> wanted) {
     for (Awaited one : arrived) {
       LogPositions before = positions.current();
@@ -86,9 +92,7 @@ public record RowSelection(
     return !awaited.isEmpty() && awaited.contains(new EntryPlace(writerNr, row.position(), index));
   }
 
-  /**
-   * Selects the row's wanted entries, and advances past the row. Empty if none is wanted.
-   */
+  /** Selects the row's wanted entries, and advances past the row. Empty if none is wanted. */
   private Optional<WantedRow> selectAndPass(
       Taken taken, boolean isDecided, List<Awaited> relogged, LogMerge logs) {
     measurements.add(Quantity.FEED_ROWS, 1);
@@ -122,14 +126,18 @@ public record RowSelection(
             atEntries.getOrDefault(last.index(), before).at(lastEvent));
     WantedRow.Offsets withinRow =
         (selected, sequenceNr) -> {
-          PositionInRow used = new PositionInRow(writerNr, selected.index(), sequenceNr, keepsAwaited);
-          return FeedPosition.of(atEntries.getOrDefault(selected.index(), before).at(used)).in(storeId);
+          PositionInRow used =
+              new PositionInRow(writerNr, selected.index(), sequenceNr, keepsAwaited);
+          return FeedPosition.of(atEntries.getOrDefault(selected.index(), before).at(used))
+              .in(storeId);
         };
     return Optional.of(new WantedRow(withinRow, after, wanted, countCopies(taken, wanted)));
   }
 
   /**
-   * Stops awaiting the events that this row logs again, and records the entries that the reader decided itself. Returns the positions at each entry. These still list an awaited event until the entry that logs it again, or {@link Repeats} would consider it delivered after a restart.
+   * Stops awaiting the events that this row logs again, and records the entries that the reader
+   * decided itself. Returns the positions at each entry. These still list an awaited event until
+   * the entry that logs it again, or {@link Repeats} would consider it delivered after a restart.
    */
   private Map<Integer, LogPositions> passEntries(
       Taken taken, long writerNr, boolean isDecided, List<Awaited> relogged) {
@@ -175,9 +183,7 @@ public record RowSelection(
     return wanted;
   }
 
-  /**
-   * Counts the row's batches that have a cached copy. All are fetched together, wanted or not.
-   */
+  /** Counts the row's batches that have a cached copy. All are fetched together, wanted or not. */
   private static int countCopies(Taken taken, List<SelectedEntry> wanted) {
     int copies = 0;
     if (wanted.stream().anyMatch(selected -> selected.entry().copy() != null)) {

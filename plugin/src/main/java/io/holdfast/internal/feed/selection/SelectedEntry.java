@@ -4,7 +4,9 @@ package io.holdfast.internal.feed.selection;
 import io.holdfast.internal.writerlog.LogEntry;
 
 /**
- * A writer log's entry for one batch of events, as a feed reader has selected it. The reader usually needs the whole batch, but only its remaining events if it resumes in the middle.
+ * A writer log's entry for one batch of events, as a feed reader has selected it. The reader
+ * usually needs the whole batch, but only its remaining events if it resumes in the middle.
+ *
  * @param index the entry's index in its log row
  * @param fromSequenceNr the first event that is needed; the reader has already had those below it
  */

@@ -5,12 +5,17 @@ import io.holdfast.feed.FeedOffset;
 import java.util.List;
 
 /**
- * The batches that a feed reader has selected from one row of a writer log, before their events are fetched. It also computes each event's offset. A reader that scans the stored streams uses the same form for one stream's events.
+ * The batches that a feed reader has selected from one row of a writer log, before their events are
+ * fetched. It also computes each event's offset. A reader that scans the stored streams uses the
+ * same form for one stream's events.
+ *
  * @param after the offset after all these events
  * @param entries the selected entries, in order; at least one
- * @param copies how many of the row's batches are also cached as <em>copies</em>, which are fetched for the whole row at once. Unselected batches count, too; 0 if no selected batch has a copy
+ * @param copies how many of the row's batches are also cached as copies, which are fetched for the
+ *     whole row at once. Unselected batches count, too; 0 if no selected batch has a copy
  */
-public record WantedRow(Offsets offsets, FeedOffset after, List<SelectedEntry> entries, int copies) {
+public record WantedRow(
+    Offsets offsets, FeedOffset after, List<SelectedEntry> entries, int copies) {
   public WantedRow(Offsets offsets, FeedOffset after, List<SelectedEntry> entries) {
     this(offsets, after, entries, 0);
   }

@@ -11,9 +11,9 @@ import io.holdfast.internal.feed.offset.DecidedRow;
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.feed.offset.PositionInRow;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.SliceOffsets.Range;
-import io.holdfast.internal.feed.offset.PositionInRow;
 import io.holdfast.internal.feed.paging.FeedRow;
 import io.holdfast.internal.feed.selection.DecidedRows;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -31,9 +31,9 @@ import org.apache.pekko.stream.javadsl.Source;
 /**
  * One run of a reader that begins at a merged offset, as after two instances of a subscription have
  * become one. Suppose slices 0–511 are at row 40, slices 512–1023 at row 70, and the log ends at
- * 90, the <em>common place</em>. The reader reads the first range from 40 to 90, the second from 70
- * to 90, and then all slices together. So no event is missed or repeated. Until then, each event
- * has a merged offset, too, with the place of each range.
+ * 90, the common place. The reader reads the first range from 40 to 90, the second from 70 to 90,
+ * and then all slices together. So no event is missed or repeated. Until then, each event has a
+ * merged offset, too, with the place of each range.
  *
  * @param begin the ranges of the filter's slices, each with its positions in the logs (40 and 70)
  * @param end the common place (90): the ends of the logs, read after {@code begin} was found

@@ -31,21 +31,24 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
- * Finds the positions in the writer logs at which a feed reader starts "now". The current ends of the logs are not enough, because a single event is logged in parallel with its own write:
+ * Finds the positions in the writer logs at which a feed reader starts "now". The current ends of
+ * the logs are not enough, because a single event is logged in parallel with its own write:
+ *
  * <ol>
- * <li>A writer logs event 5 in row 7, while the event itself is still in flight.
- * <li>The reader starts after row 7.
- * <li>Event 5 is stored and acknowledged after the reader's start, but is never delivered.
+ *   <li>A writer logs event 5 in row 7, while the event itself is still in flight.
+ *   <li>The reader starts after row 7.
+ *   <li>Event 5 is stored and acknowledged after the reader's start, but is never delivered.
  * </ol>
  *
- * <p>So the start waits while row 7 is open, that is, until a later row publishes its outcome. If it stays open, {@link #find} looks for event 5 in its stream.
- * @param limit how long to wait for a row, from when it was logged. After that, its writer has probably died
+ * <p>So the start waits while row 7 is open, that is, until a later row publishes its outcome. If
+ * it stays open, {@link #find} looks for event 5 in its stream.
+ *
+ * @param limit how long to wait for a row, from when it was logged. After that, its writer has
+ *     probably died
  */
 public record StartingPoint(
     FenceStorage<?> storage, LogQueries pages, Clocks clocks, Duration limit) {
-  /**
-   * A writer publishes the outcome of its last row after about 10 ms.
-   */
+  /** A writer publishes the outcome of its last row after about 10 ms. */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
 
   /** For tests: only the waiting of {@link #find}. */
@@ -76,7 +79,10 @@ public record StartingPoint(
   }
 
   /**
-   * Waits for the open rows, and then resolves their entries whose events are still missing. As a result, the event of each entry before the positions is in its stream, or is logged again after them, or is <em>awaited</em>: the positions list its entry, and the reader keeps looking for it.
+   * Waits for the open rows, and then resolves their entries whose events are still missing. As a
+   * result, the event of each entry before the positions is in its stream, or is logged again after
+   * them, or is <em>awaited</em>: the positions list its entry, and the reader keeps looking for
+   * it.
    */
   public CompletionStage<LogPositions> find(FeedSnapshot ends, EntryVerdicts verdicts) {
     Queue<EntryPlace> awaited = new ConcurrentLinkedQueue<>();
@@ -120,7 +126,10 @@ public record StartingPoint(
             verdict ->
                 verdict == Verdict.MISSING
                     ? mustAwait(writer, row, index, verdicts)
-                    : completedFuture(!verdict.isFinal())) // A takeover is running, or revoking has failed. Damage stops only that stream's readers.
+                    : completedFuture(
+                        !verdict
+                            .isFinal())) // A takeover is running, or revoking has failed. Damage
+        // stops only that stream's readers.
         .exceptionallyCompose(
             failure ->
                 DamageException.in(failure).isPresent()

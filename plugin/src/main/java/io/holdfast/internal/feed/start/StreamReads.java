@@ -17,8 +17,8 @@ import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.StreamPlace;
 import io.holdfast.internal.feed.paging.FeedPages;
 import io.holdfast.internal.feed.paging.FeedRow;
-import io.holdfast.internal.feed.selection.SelectedEntry;
 import io.holdfast.internal.feed.selection.SeenStreams;
+import io.holdfast.internal.feed.selection.SelectedEntry;
 import io.holdfast.internal.feed.selection.WantedRow;
 import io.holdfast.internal.fence.FenceStorage;
 import io.holdfast.internal.fence.SettledReads;
@@ -53,8 +53,8 @@ import org.apache.pekko.stream.javadsl.Source;
  * ({@link StartingPoint}), and the reader waits until it is settled. The positions never move back.
  * Events that are logged meanwhile are found twice; {@link SeenStreams} skips the recent ones.
  *
- * <p>{@link StreamGroups} <em>scans</em> many streams at once. If it does not find all events of a
- * stream, or cannot show that they are settled, the rest of that stream is read by itself.
+ * <p>{@link StreamGroups} scans many streams at once. If it does not find all events of a stream,
+ * or cannot show that they are settled, the rest of that stream is read by itself.
  *
  * <p>Only {@link #rows} needs Pekko. A simulation calls the same steps in the same order.
  */
@@ -200,7 +200,8 @@ public final class StreamReads {
       }
     }
     if (scannedTo < last) {
-      SelectedEntry unscanned = new SelectedEntry(entry, /* index= */ 0, Math.max(first, scannedTo + 1));
+      SelectedEntry unscanned =
+          new SelectedEntry(entry, /* index= */ 0, Math.max(first, scannedTo + 1));
       WantedRow.Offsets offsets = (part, sequenceNr) -> offsetAfter(id, sequenceNr);
       toRead.add(new WantedRow(offsets, offsetAfter(id, last), List.of(unscanned)));
     }

@@ -50,7 +50,7 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <p>A reader that begins has a position in each log. It reads all stored states first, and then
  * the logs. A write that is logged in row 7 could take effect after its state was read. So the
- * positions first move back to where all earlier writes are <em>certain</em>: made, or ruled out.
+ * positions first move back to where all earlier writes are certain: made, or ruled out.
  */
 public final class StateReads {
   /** The most states that one reader reads at a time; each may be large. */

@@ -27,17 +27,25 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Decides whether feed readers should deliver the last entries of a writer log when their writer has not published their outcomes in time. Thread-safe.
+ * Decides whether feed readers should deliver the last entries of a writer log when their writer
+ * has not published their outcomes in time. Thread-safe.
  *
- * <p>Each entry stands for a batch of events, and normally a later log row says whether that batch was acknowledged. If the writer dies first, an {@link EntryResolver} must look at the batch's stream to reach a {@link Verdict}. That takes several requests, so the readers of a node share one {@link Inquiry} per entry.
+ * <p>Each entry stands for a batch of events, and normally a later log row says whether that batch
+ * was acknowledged. If the writer dies first, an {@link EntryResolver} must look at the batch's
+ * stream to reach a {@link Verdict}. That takes several requests, so the readers of a node share
+ * one {@link Inquiry} per entry.
  *
- * <p>For example, a writer logs an entry and dies before the event itself is stored. The verdict is {@code MISSING}, and readers ask again. After {@link #REVOCATION_DELAY}, the inquiry revokes the writer's ownership of the stream, so that the event can never be acknowledged. The verdict is then {@code VOID}, which is final: readers skip the entry.
+ * <p>For example, a writer logs an entry and dies before the event itself is stored. The verdict is
+ * {@code MISSING}, and readers ask again. After {@link #REVOCATION_DELAY}, the inquiry revokes the
+ * writer's ownership of the stream, so that the event can never be acknowledged. The verdict is
+ * then {@code VOID}, which is final: readers skip the entry.
  */
 public final class EntryVerdicts {
   private static final int MAX_REMEMBERED = 10_000;
 
   /**
-   * How long to wait for a missing batch. An earlier revocation could fail a write that is only slow.
+   * How long to wait for a missing batch. An earlier revocation could fail a write that is only
+   * slow.
    */
   private static final Duration REVOCATION_DELAY = Duration.ofSeconds(3);
 
@@ -95,7 +103,8 @@ public final class EntryVerdicts {
   }
 
   /**
-   * Reads the whole row, if the reader has only some streams' entries. Only such a read repairs the row to a quorum.
+   * Reads the whole row, if the reader has only some streams' entries. Only such a read repairs the
+   * row to a quorum.
    */
   private CompletionStage<List<LogRow>> readAllLanes(UUID writer, LogRow row) {
     RowKey key = new RowKey(writer, row.position());

@@ -2,7 +2,8 @@
 /**
  * Stage 2 of the feed: decides the entries of overdue rows by reading their streams.
  *
- * <p><b>Tests.</b> In this module, see {@code internal.feed.EntryVerdictsTest}. In {@code dev/integration-tests}, see {@code it.fence.EarlyEntriesTest}.
+ * <p><b>Tests.</b> In this module, see {@code internal.feed.EntryVerdictsTest}. In {@code
+ * dev/integration-tests}, see {@code it.fence.EarlyEntriesTest}.
  */
 @NullMarked
 package io.holdfast.internal.feed.verdicts;

@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 
 /**
  * The builds that a subscription has had. A new build applies at once. An earlier build or filter
- * that comes back is a rollback, unless it <em>covers</em> the replaced build: gets and knows all
- * its events. After a rollback, events that need the replaced build {@linkplain Selection wait}.
+ * that comes back is a rollback, unless it covers the replaced build: gets and knows all its
+ * events. After a rollback, events that need the replaced build {@linkplain Selection wait}.
  *
  * <p>For example, A is deployed, then B with a new event type, and then A again. A came before B,
- * so B is <em>awaited</em>, and events of that type are parked. If an operator accepts the
- * rollback, the type is <em>abandoned</em>: handlers of typed streams skip it.
+ * so B is awaited, and events of that type are parked. If an operator accepts the rollback, the
+ * type is abandoned: handlers of typed streams skip it.
  *
  * <p>Earlier releases would drop a new field, so abandoned types are one more entry of the order:
  * {@code build-type-type}, each as a hash. The entry counts only while its build is stored: a node

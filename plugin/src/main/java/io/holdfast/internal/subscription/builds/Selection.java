@@ -32,15 +32,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Decides which events a subscription handles, skips or <em>defers</em> after a rollback to an
- * older {@link Build} of the application. Usually there is none, and only the own filter counts.
+ * Decides which events a subscription handles, skips or defers after a rollback to an older {@link
+ * Build} of the application. Usually there is none, and only the own filter counts.
  *
  * <ol>
  *   <li>Build B selects orders and invoices. It is rolled back to A, which selects only orders. B
- *       is now <em>awaited</em>: the {@link BuildHistory} expects it to come back.
+ *       is now awaited: the {@link BuildHistory} expects it to come back.
  *   <li>If A skipped an invoice, B would never get it. So A reads with the {@link #widest} filter.
  *   <li>{@link #sort} lets orders through, and defers events that only B selects or can decode.
- *       They stay parked until B is back, or an operator <em>accepts</em> the rollback.
+ *       They stay parked until B is back, or an operator accepts the rollback.
  * </ol>
  *
  * <p>A decoded event does not show why it was selected, so a doubtful one is read again with each

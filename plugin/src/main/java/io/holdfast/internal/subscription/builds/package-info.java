@@ -2,7 +2,8 @@
 /**
  * The builds of an application that have run a subscription, and the events that they select.
  *
- * <p><b>Tests.</b> In this package, start with {@code BuildTest}. In {@code dev/integration-tests}, see {@code it.subscription.RolloutTest}.
+ * <p><b>Tests.</b> In this package, start with {@code BuildTest}. In {@code dev/integration-tests},
+ * see {@code it.subscription.RolloutTest}.
  */
 @NullMarked
 package io.holdfast.internal.subscription.builds;

@@ -4,7 +4,9 @@
  * carries out its operations. {@code HostingRule} decides where it runs. {@code HandledCalls} and
  * {@code WaitingCalls} carry out {@code awaitHandled}.
  *
- * <p><b>Tests.</b> In this package, start with {@code SubscriptionSimulationTest}, {@code PlacementTest} and {@code WaitingCallsTest}. In {@code dev/integration-tests}, see {@code it.subscription.DurableSubscriptionTest}.
+ * <p><b>Tests.</b> In this package, start with {@code SubscriptionSimulationTest}, {@code
+ * PlacementTest} and {@code WaitingCallsTest}. In {@code dev/integration-tests}, see {@code
+ * it.subscription.DurableSubscriptionTest}.
  */
 @NullMarked
 package io.holdfast.internal.subscription.control;

@@ -26,9 +26,9 @@ import java.util.function.Predicate;
  *
  * <p>An instance may decrypt an event before its subject is erased, and handle it after the
  * callback has cleaned up. That would write the data back. So each instance reads the {@link
- * ErasureLog} between its events; its <em>cursor</em> is the last erasure that it has handled. It
- * keeps one invariant: <em>an event takes effect in clear only while the instance's cursor is
- * before its erasure.</em>
+ * ErasureLog} between its events; its cursor is the last erasure that it has handled. It keeps one
+ * invariant: <b>an event takes effect in clear only while the instance's cursor is before its
+ * erasure.</b>
  *
  * <ul>
  *   <li>An instance that moves its cursor drops the key, and the events that it has decrypted with

@@ -9,8 +9,11 @@ import io.holdfast.feed.FeedFilter.SliceRange;
 import java.util.Optional;
 
 /**
- * A durable subscription as the application has configured it on this node: which events it reads, and how they are handled. Immutable.
- * @param instances the number of parallel workers at the first start; later, the stored number counts
+ * A durable subscription as the application has configured it on this node: which events it reads,
+ * and how they are handled. Immutable.
+ *
+ * @param instances the number of parallel workers at the first start; later, the stored number
+ *     counts
  * @param refusesSkipping whether a reset that might skip events must be forced
  * @param allowsQuickTakeover whether an instance may move while its former node may still run it
  * @param checkpointEvents overrides the node's setting {@code checkpoint-events}
@@ -42,7 +45,9 @@ public record EventConsumer(
   }
 
   /**
-   * Checks that the subscription can be divided among a number of instances. Each gets a range of slices, which are shares of the streams by hash.
+   * Checks that the subscription can be divided among a number of instances. Each gets a range of
+   * slices, which are shares of the streams by hash.
+   *
    * @throws IllegalArgumentException if the filter leaves an instance without slices
    */
   public void requireSlices(int among) {

@@ -18,8 +18,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A subscription's handler, together with the options for calling it. The three kinds of handlers, for single events, for batches and for transactions, are all adapted to a {@link FeedBatchHandler} here. Each call takes a {@link Turn}, which orders it after the earlier calls of the same instance. Thread-safe.
- * @param maxEvents the most stored events of a batch; {@link #ONE_BY_ONE} if the handler gets one event at a time. If an upcaster splits an event, each part then has a call of its own
+ * A subscription's handler, together with the options for calling it. The three kinds of handlers,
+ * for single events, for batches and for transactions, are all adapted to a {@link
+ * FeedBatchHandler} here. Each call takes a {@link Turn}, which orders it after the earlier calls
+ * of the same instance. Thread-safe.
+ *
+ * @param maxEvents the most stored events of a batch; {@link #ONE_BY_ONE} if the handler gets one
+ *     event at a time. If an upcaster splits an event, each part then has a call of its own
  * @param handler handles events, without storing their offset
  * @param transactional the same handler, if it stores the offset in its own transactions
  * @param policy what to do with an event that keeps failing
@@ -94,9 +99,7 @@ public record EventHandling(
         : Stages.oneByOne(events, event -> handleTogether(turn, List.of(event), target));
   }
 
-  /**
-   * Makes one call. Its failure is cleaned of messages that may quote an encrypted payload.
-   */
+  /** Makes one call. Its failure is cleaned of messages that may quote an encrypted payload. */
   private CompletionStage<?> handleTogether(
       Turn turn, List<FeedEvent> events, FeedBatchHandler target) {
     return Stages.translated(

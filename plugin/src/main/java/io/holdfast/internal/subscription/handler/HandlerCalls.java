@@ -23,9 +23,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 
 /**
- * Runs the application's handler for a subscription, isolated from Holdfast's own threads, and abandons calls that hang. Each running call has its own thread, so a handler that blocks delays only its own instance of the subscription. Calls with the same {@link Turn} run one after the other. Thread-safe.
+ * Runs the application's handler for a subscription, isolated from Holdfast's own threads, and
+ * abandons calls that hang. Each running call has its own thread, so a handler that blocks delays
+ * only its own instance of the subscription. Calls with the same {@link Turn} run one after the
+ * other. Thread-safe.
  *
- * <p>A call waits for its turn, runs the handler's method, and then waits for the stage that this returns. A timeout, an operator or a stop may give the call up: its result fails, and its thread is interrupted. A thread that ignores the interrupt counts as lost until it returns, and too many lost threads make further calls fail.
+ * <p>A call waits for its turn, runs the handler's method, and then waits for the stage that this
+ * returns. A timeout, an operator or a stop may give the call up: its result fails, and its thread
+ * is interrupted. A thread that ignores the interrupt counts as lost until it returns, and too many
+ * lost threads make further calls fail.
  */
 public final class HandlerCalls {
   /** The subscription no longer waits for a call. */
@@ -39,12 +45,12 @@ public final class HandlerCalls {
 
   /**
    * Names the queue in which a call waits: that of one instance of the subscription.
-   * @param awaitsReturn whether a call that is given up blocks the queue until its method returns. Its stage is not awaited, because it may never complete
+   *
+   * @param awaitsReturn whether a call that is given up blocks the queue until its method returns.
+   *     Its stage is not awaited, because it may never complete
    */
   public record Turn(int instance, boolean awaitsReturn) {
-    /**
-     * No queue: the call neither waits for others nor blocks them.
-     */
+    /** No queue: the call neither waits for others nor blocks them. */
     public static final Turn NONE = new Turn(-1, false);
   }
 
@@ -57,7 +63,9 @@ public final class HandlerCalls {
   private static final ThreadLocal<CompletionStage<?>> RESULT_OF_RUNNING_CALL = new ThreadLocal<>();
 
   /**
-   * The least timeout for reading the handler's offsets. Callers share such a read, so it must end even without a {@code handlerTimeout}, and a short one may not suffice to get a pooled connection.
+   * The least timeout for reading the handler's offsets. Callers share such a read, so it must end
+   * even without a {@code handlerTimeout}, and a short one may not suffice to get a pooled
+   * connection.
    */
   private static final Duration MIN_READ_TIMEOUT = Duration.ofMinutes(1);
 
@@ -110,9 +118,7 @@ public final class HandlerCalls {
     return submit(new Call<T>(turn, /* isRead= */ true, read));
   }
 
-  /**
-   * Whether a call, other than a read of offsets, is running or queued for the instance.
-   */
+  /** Whether a call, other than a read of offsets, is running or queued for the instance. */
   public boolean isHandling(int instance) {
     return turns.hasAny(instance, call -> !call.isRead);
   }
@@ -188,9 +194,7 @@ public final class HandlerCalls {
     final FutureTask<Boolean> task;
     volatile boolean occupiesThread; // Unlike isInMethod, this includes the result's callbacks.
 
-    /**
-     * Set before the result is checked, so either giveUp sees it, or the method never runs.
-     */
+    /** Set before the result is checked, so either giveUp sees it, or the method never runs. */
     private volatile boolean isInMethod;
 
     Call(Turn turn, boolean isRead, Callable<? extends CompletionStage<? extends T>> handler) {

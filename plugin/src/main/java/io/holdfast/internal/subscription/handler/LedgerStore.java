@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transactional handler whose database also records which events it has, and a <em>list</em> of
- * the parked ones. The module {@code holdfast-jdbc} implements it. That database is the truth: a
- * restore or a rebuild may change it at any time, and the subscription follows.
+ * A transactional handler whose database also records which events it has, and a list of the parked
+ * ones. The module {@code holdfast-jdbc} implements it. That database is the truth: a restore or a
+ * rebuild may change it at any time, and the subscription follows.
  *
  * <p>Each method is one transaction. It is called on a thread of its own, and may block. Offsets
  * are strings that the store only compares. A failure counts against the events of the call, unless

@@ -36,9 +36,9 @@ import java.util.stream.LongStream;
  * A {@link Receipt} may follow it.
  *
  * <p>If the events do not fit, the annotation is the end of a log of changes. A full text becomes a
- * <em>page</em> in Cassandra, and the next text begins with its id. So {@code ~2.HASH,c:4,!a:7} has
- * the events of two pages, with event 4 of "c", and without event 7 of "a". A page is stored before
- * an offset names it, and never changes. Therefore a text means the same whenever it is restored.
+ * page in Cassandra, and the next text begins with its id. So {@code ~2.HASH,c:4,!a:7} has the
+ * events of two pages, with event 4 of "c", and without event 7 of "a". A page is stored before an
+ * offset names it, and never changes. Therefore a text means the same whenever it is restored.
  *
  * @param pages the texts before this one, by id
  * @param entries the length of the log

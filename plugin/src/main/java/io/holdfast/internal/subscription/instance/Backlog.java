@@ -7,11 +7,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The events that an instance of a subscription has read from the feed, but has not yet handled or parked. It chooses the next batch for the handler, and isolates a bad event after a batch has failed. Immutable.
+ * The events that an instance of a subscription has read from the feed, but has not yet handled or
+ * parked. It chooses the next batch for the handler, and isolates a bad event after a batch has
+ * failed. Immutable.
  *
- * <p>If the handler fails on a batch of the items 0–9, the bad one is unknown. So {@code singlesUntil} becomes 10, and they are offered one by one. If 0–2 then succeed and 3 fails, {@code from} is 3 and {@code attempts} is 1.
+ * <p>If the handler fails on a batch of the items 0–9, the bad one is unknown. So {@code
+ * singlesUntil} becomes 10, and they are offered one by one. If 0–2 then succeed and 3 fails,
+ * {@code from} is 3 and {@code attempts} is 1.
  *
- * <p>An upcaster may split a stored event into several <em>parts</em>, each of which is one item. A batch never separates them.
+ * <p>An upcaster may split a stored event into several <em>parts</em>, each of which is one item. A
+ * batch never separates them.
+ *
  * @param read the items, as the feed delivered them
  * @param from the index of the first item that is not done
  * @param singlesUntil the events before this index are offered one by one
@@ -45,9 +51,7 @@ record Backlog(
     return new Backlog(read, from + passed.size(), singlesUntil, 0, Optional.empty());
   }
 
-  /**
-   * After a failure of the handler: counts it against a single event, or splits up a batch.
-   */
+  /** After a failure of the handler: counts it against a single event, or splits up a batch. */
   Backlog blaming(List<Delivery> events) {
     return isSingle(events)
         ? new Backlog(read, from, Math.max(singlesUntil, from + 1), attempts + 1, parking)
@@ -87,9 +91,7 @@ record Backlog(
     return parts.get(parts.size() - 1);
   }
 
-  /**
-   * Describes events for a status message.
-   */
+  /** Describes events for a status message. */
   static String describe(List<Delivery> events) {
     return "%sevent %s of stream '%s'"
         .formatted(

@@ -7,7 +7,11 @@ import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.UUID;
 
 /**
- * The desired state of a subscription's instance: the subscription's stored definition, which operators change by pausing, resetting or rescaling, and what that means for this node. During a rolling deployment, nodes run different <em>builds</em> (versions) of the application, and only one build may run the subscription. Immutable.
+ * The desired state of a subscription's instance: the subscription's stored definition, which
+ * operators change by pausing, resetting or rescaling, and what that means for this node. During a
+ * rolling deployment, nodes run different <em>builds</em> (versions) of the application, and only
+ * one build may run the subscription. Immutable.
+ *
  * @param isOurs whether this node's build may run it: the definition names this build, or none
  * @param selection which events this build handles, skips, or leaves to a newer build
  */
@@ -17,9 +21,7 @@ record DesiredState(Subscription definition, boolean isOurs, Selection selection
     return new DesiredState(now, local.build().countsIn(now), local.selection(now));
   }
 
-  /**
-   * This state, but ignoring any pause or resume since the earlier one.
-   */
+  /** This state, but ignoring any pause or resume since the earlier one. */
   DesiredState pausedAs(DesiredState earlier) {
     Subscription row =
         new Subscription(
@@ -39,9 +41,7 @@ record DesiredState(Subscription definition, boolean isOurs, Selection selection
     return definition.generation();
   }
 
-  /**
-   * Whether an instance behaves the same under both. Each pause or resume changes the stamp.
-   */
+  /** Whether an instance behaves the same under both. Each pause or resume changes the stamp. */
   boolean isEquivalent(DesiredState other) {
     return generation().equals(other.generation())
         && definition.paused() == other.definition.paused()

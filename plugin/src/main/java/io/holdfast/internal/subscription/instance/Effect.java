@@ -9,47 +9,45 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * An action that the state machine of a subscription's instance requests. {@link InstanceMachine} is a pure function and only returns these values; {@link InstanceRunner} carries them out. An <em>instance</em> is a worker that feeds one share of the streams to the handler, and keeps its checkpoint in a row of its own.
+ * An action that the state machine of a subscription's instance requests. {@link InstanceMachine}
+ * is a pure function and only returns these values; {@link InstanceRunner} carries them out. An
+ * <em>instance</em> is a worker that feeds one share of the streams to the handler, and keeps its
+ * checkpoint in a row of its own.
  */
 sealed interface Effect {
   /** Work whose result returns as one {@link InstanceInput}. Only one is in flight at a time. */
   sealed interface Step extends Effect {}
 
-  /**
-   * Takes ownership of the instance's row, so that no previous owner can store a checkpoint.
-   */
+  /** Takes ownership of the instance's row, so that no previous owner can store a checkpoint. */
   record Take() implements Step {}
 
-  /**
-   * Finds the offset at which to continue, and loads the list of parked (failed) events.
-   */
+  /** Finds the offset at which to continue, and loads the list of parked (failed) events. */
   record Open(FeedOffset reported) implements Step {}
 
-  /**
-   * Checks that nobody else has changed the stored progress, as a restore or a rebuild does.
-   */
+  /** Checks that nobody else has changed the stored progress, as a restore or a rebuild does. */
   record Inspect(DesiredState desired, FeedOffset offset) implements Step {}
 
   /**
    * Passes events from the front of a list to the handler, unless they must wait.
+   *
    * @param desired the subscription's desired state
    * @param from the offset before the events
    * @param attempts the failures that count against the first event
    * @param failures all failures since an event was last handled or parked
    */
-  record Offer(DesiredState desired, FeedOffset from, List<Delivery> events, int attempts, int failures)
+  record Offer(
+      DesiredState desired, FeedOffset from, List<Delivery> events, int attempts, int failures)
       implements Step {}
 
   record Park(DesiredState desired, InstanceInput.MustPark parking) implements Step {}
 
   /**
-   * Advances an idle instance to the offset that {@link Seek} has found, so old logs can be deleted.
+   * Advances an idle instance to the offset that {@link Seek} has found, so old logs can be
+   * deleted.
    */
   record MoveOn(FeedOffset later) implements Step {}
 
-  /**
-   * Takes the next step in changing the number of instances; see {@link Handover}.
-   */
+  /** Takes the next step in changing the number of instances; see {@link Handover}. */
   record HandOver(Subscription old, FeedOffset reported) implements Step {}
 
   /** Begins to read the feed. */
@@ -61,14 +59,10 @@ sealed interface Effect {
   /** Stops reading the feed. No further input comes from that reading. */
   record Unfollow() implements Effect {}
 
-  /**
-   * Looks for a later offset to which an idle instance can skip without missing an event.
-   */
+  /** Looks for a later offset to which an idle instance can skip without missing an event. */
   record Seek(DesiredState desired, FeedOffset from) implements Effect {}
 
-  /**
-   * Stores the checkpoint and status in the instance's row.
-   */
+  /** Stores the checkpoint and status in the instance's row. */
   record Report(InstanceProgress progress, boolean isIdle) implements Effect {}
 
   /**
@@ -76,9 +70,7 @@ sealed interface Effect {
    */
   record Beat(UUID pulse, boolean checksOwner) implements Effect {}
 
-  /**
-   * Sets a timer for a signal, replacing an earlier timer for the same signal.
-   */
+  /** Sets a timer for a signal, replacing an earlier timer for the same signal. */
   record Wake(InstanceInput.Signal signal, Duration delay) implements Effect {}
 
   /**
@@ -86,14 +78,10 @@ sealed interface Effect {
    */
   record SuspendAnswers() implements Effect {}
 
-  /**
-   * Lets those callers be answered again, because the instance knows its offset.
-   */
+  /** Lets those callers be answered again, because the instance knows its offset. */
   record ResumeAnswers() implements Effect {}
 
-  /**
-   * Tells the callers of {@code awaitHandled} that these events are done.
-   */
+  /** Tells the callers of {@code awaitHandled} that these events are done. */
   record Announce(InstanceInput.Passed passed) implements Effect {}
 
   /** Logs and counts a failure after which the instance tries again. */

@@ -36,13 +36,13 @@ import org.slf4j.LoggerFactory;
  * destroyed, and reports the progress in a row; see {@link ErasureHandling}. The instance's steps
  * call these methods. A result of false means that the instance must open its session again.
  *
- * <p>The <em>cursor</em> is the erasure up to which all callbacks have succeeded. If one fails,
- * that erasure is the <em>obstacle</em>, and the cursor stays before it. Later callbacks still run,
- * so that their subjects need not wait, and run again when the cursor reaches them. For example, of
- * the erasures 4–6, only 5 fails. The cursor stays at 4. When a retry of 5 succeeds, 6 runs again.
+ * <p>The cursor is the erasure up to which all callbacks have succeeded. If one fails, that erasure
+ * is the obstacle, and the cursor stays before it. Later callbacks still run, so that their
+ * subjects need not wait, and run again when the cursor reaches them. For example, of the erasures
+ * 4–6, only 5 fails. The cursor stays at 4. When a retry of 5 succeeds, 6 runs again.
  *
- * <p>After a first start or a reset, the cursor may be years behind. New erasures then
- * <em>overtake</em> the old ones, and also run again when the cursor reaches them.
+ * <p>After a first start or a reset, the cursor may be years behind. New erasures then overtake the
+ * old ones, and also run again when the cursor reaches them.
  */
 final class ErasureSteps {
   /** The most erasures of a step. It also ends after a poll interval, so that events go on. */

@@ -20,7 +20,6 @@ import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.HandlerException.Blame;
 import io.holdfast.internal.subscription.handler.Receipt;
 import io.holdfast.internal.subscription.node.LocalSubscription;
-import io.holdfast.internal.subscription.node.ProgressStore;
 import io.holdfast.internal.subscription.node.ProgressStore.Commit;
 import io.holdfast.internal.subscription.node.ProgressStore.Session;
 import io.holdfast.internal.subscription.node.WaitReason;
@@ -39,18 +38,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the steps of a subscription's instance that concern events: opening and inspecting its stored progress, calling the handler, and parking. To <em>park</em> an event is to store it in a row in Cassandra for a later replay, so that the instance can move on. One step runs at a time, and its result is the next input of the {@link InstanceMachine}.
+ * Carries out the steps of a subscription's instance that concern events: opening and inspecting
+ * its stored progress, calling the handler, and parking. To park an event is to store it in a row
+ * in Cassandra for a later replay, so that the instance can move on. One step runs at a time, and
+ * its result is the next input of the {@link InstanceMachine}.
  *
- * <p>Most events go from {@link #offer} straight to {@link #handle}. If this version of the application cannot handle an event, or its stream may have parked events, it takes a longer path:
+ * <p>Most events go from {@link #offer} straight to {@link #handle}. If this version of the
+ * application cannot handle an event, or its stream may have parked events, it takes a longer path:
+ *
  * <ol>
- * <li>{@link #admit} checks whether an earlier delivery has parked this very event.
- * <li>{@link #decide} asks the {@link WaitRule}: if event 5 is parked, 6 may have to wait behind it.
- * <li>If the result is {@code MustPark}, the machine's next step is {@link #park}.
+ *   <li>{@link #admit} checks whether an earlier delivery has parked this very event.
+ *   <li>{@link #decide} asks the {@link WaitRule}: if event 5 is parked, 6 may have to wait behind
+ *       it.
+ *   <li>If the result is {@code MustPark}, the machine's next step is {@link #park}.
  * </ol>
  *
- * <p>An inspection also starts the replay of parked events that are due, which runs in the background.
+ * <p>An inspection also starts the replay of parked events that are due, which runs in the
+ * background.
  *
- * <p>A step returns {@code OUTDATED} if the instance's view no longer holds, as after a restore or an erasure of personal data. The instance then reopens its progress and the feed. A {@code List<Delivery> event} is one stored event, with all parts into which an upcaster has split it.
+ * <p>A step returns {@code OUTDATED} if the instance's view no longer holds, as after a restore or
+ * an erasure of personal data. The instance then reopens its progress and the feed. A {@code
+ * List<Delivery> event} is one stored event, with all parts into which an upcaster has split it.
  */
 final class EventSteps {
   private final LocalSubscription local;
@@ -66,14 +74,10 @@ final class EventSteps {
   /** The offset at the last inspection. */
   private @Nullable FeedOffset inspectedAt;
 
-  /**
-   * A parked event past which the offset could not be moved. It must not be replayed yet.
-   */
+  /** A parked event past which the offset could not be moved. It must not be replayed yet. */
   private Optional<Delivery> unpassed = Optional.empty();
 
-  /**
-   * If an operator has asked to skip the offered event, that event's last failure.
-   */
+  /** If an operator has asked to skip the offered event, that event's last failure. */
   private Optional<InstanceInput.Refused> skipped = Optional.empty();
 
   EventSteps(
@@ -102,16 +106,12 @@ final class EventSteps {
     return queues.parkedCount();
   }
 
-  /**
-   * The most consecutive failures of any event that is retried in the background.
-   */
+  /** The most consecutive failures of any event that is retried in the background. */
   int failedRetries() {
     return queues.retriedRows().stream().mapToInt(local.retries()::failures).max().orElse(0);
   }
 
-  /**
-   * Describes a failed erasure, or else a failed event, that is retried in the background.
-   */
+  /** Describes a failed erasure, or else a failed event, that is retried in the background. */
   Optional<String> retrying() {
     return erasures
         .flatMap(ErasureSteps::failure)
@@ -119,7 +119,9 @@ final class EventSteps {
   }
 
   /**
-   * Finds the offset at which to continue. If that fails, the handler's database may be under restore, which brings erased data back. So the instance then withdraws its report of handled erasures.
+   * Finds the offset at which to continue. If that fails, the handler's database may be under
+   * restore, which brings erased data back. So the instance then withdraws its report of handled
+   * erasures.
    */
   CompletionStage<InstanceInput> open(FeedOffset reported, UUID generation) {
     unpassed = Optional.empty();
@@ -129,8 +131,7 @@ final class EventSteps {
         .open(reported)
         .exceptionallyCompose(failure -> retract.get().thenCompose(done -> failedFuture(failure)))
         .thenCompose(
-            found ->
-                found.isEmpty() ? completedFuture(OUTDATED) : openAt(found.get(), generation));
+            found -> found.isEmpty() ? completedFuture(OUTDATED) : openAt(found.get(), generation));
   }
 
   private CompletionStage<InstanceInput> openAt(FeedOffset offset, UUID generation) {
@@ -287,9 +288,7 @@ final class EventSteps {
             .thenApply(reason -> Optional.of(new WaitRule.First(ahead.get(), reason)));
   }
 
-  /**
-   * Removes rows of parked events, unless this instance has been replaced by another owner.
-   */
+  /** Removes rows of parked events, unless this instance has been replaced by another owner. */
   private CompletionStage<Void> removeAsOwner(List<ParkedEvent> found) {
     return local
         .store()
@@ -332,7 +331,8 @@ final class EventSteps {
   }
 
   /**
-   * Parks an event at an operator's request, unless an abandoned transaction may still commit it. A replay would then apply it twice.
+   * Parks an event at an operator's request, unless an abandoned transaction may still commit it. A
+   * replay would then apply it twice.
    */
   private InstanceInput skip(List<Delivery> event, InstanceInput.Refused failure, int attempts) {
     if (local.progress().mayPassParkedLate() && !failure.isCausedByEvents()) {
@@ -408,7 +408,8 @@ final class EventSteps {
   }
 
   /**
-   * The reread parts that replace the offered ones. A one-by-one handler gets only its current part.
+   * The reread parts that replace the offered ones. A one-by-one handler gets only its current
+   * part.
    */
   private List<FeedEvent> offeredParts(List<FeedEvent> fromFeed, List<FeedEvent> stored) {
     int offered = fromFeed.get(0).event().part();
@@ -484,9 +485,7 @@ final class EventSteps {
             });
   }
 
-  /**
-   * Advances the stored offset over a stretch of the feed without events.
-   */
+  /** Advances the stored offset over a stretch of the feed without events. */
   CompletionStage<InstanceInput> moveOn(FeedOffset later) {
     return session
         .handle(List.of(), later)

@@ -85,7 +85,10 @@ final class HandledQuestions {
   /** The last event of which a part was parked. Other parts may follow. */
   private @Nullable Delivery lastParked;
 
-  /** Counts the calls of {@link #suspendAnswers}. A read's result is used only if none came meanwhile. */
+  /**
+   * Counts the calls of {@link #suspendAnswers}. A read's result is used only if none came
+   * meanwhile.
+   */
   private int offsetLosses;
 
   private boolean knowsOffset;

@@ -18,14 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out one instance's share of rescaling a subscription, that is, changing its number of instances. Each old instance has its own offset, and these must be redistributed without losing an event. No events are handled meanwhile.
+ * Carries out one instance's share of rescaling a subscription, that is, changing its number of
+ * instances. Each old instance has its own offset, and these must be redistributed without losing
+ * an event. No events are handled meanwhile.
+ *
  * <ol>
- * <li>Each instance freezes its offset, so that no delayed transaction can change it, and stores it with the state {@link Progress#HANDED_OVER}.
- * <li>Instance 0 waits for all these offsets, and divides them among the new instances.
- * <li>Instance 0 stores the new number, which begins the subscription's next <em>generation</em>.
+ *   <li>Each instance freezes its offset, so that no delayed transaction can change it, and stores
+ *       it with the state {@link Progress#HANDED_OVER}.
+ *   <li>Instance 0 waits for all these offsets, and divides them among the new instances.
+ *   <li>Instance 0 stores the new number, which begins the subscription's next <em>generation</em>.
  * </ol>
  *
- * <p>Unless the handler's database refuses the new number, the change cannot be undone. Each step can be retried, so after a crash the next owner of the instance continues. No new instance begins before all old ones have ended.
+ * <p>Unless the handler's database refuses the new number, the change cannot be undone. Each step
+ * can be retried, so after a crash the next owner of the instance continues. No new instance begins
+ * before all old ones have ended.
  */
 record Handover(LocalSubscription local, int instance, UUID owner) {
   private static final Logger LOG = LoggerFactory.getLogger(Handover.class);

@@ -3,7 +3,6 @@ package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscription.node.Pulse;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import java.time.Duration;
@@ -12,9 +11,11 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * An input of {@link InstanceMachine}, the state machine of one worker of a durable subscription: an outside event, a timer, or the result of an {@link Effect}.
+ * An input of {@link InstanceMachine}, the state machine of one worker of a durable subscription:
+ * an outside event, a timer, or the result of an {@link Effect}.
  *
- * <p>An upcaster may split a stored event into parts, so one event is a list of deliveries. A <em>report</em> is the instance's stored checkpoint and status.
+ * <p>An upcaster may split a stored event into parts, so one event is a list of deliveries. A
+ * <em>report</em> is the instance's stored checkpoint and status.
  */
 sealed interface InstanceInput {
   enum Signal implements InstanceInput {
@@ -35,22 +36,17 @@ sealed interface InstanceInput {
     /** An inspection has found everything in order. */
     INSPECTED,
     /**
-     * The stored progress or the deployed build has changed, or a subject was erased. Reopen the feed.
+     * The stored progress or the deployed build has changed, or a subject was erased. Reopen the
+     * feed.
      */
     OUTDATED,
-    /**
-     * The change of the number of instances waits for other instances.
-     */
+    /** The change of the number of instances waits for other instances. */
     STILL_HANDING_OVER,
-    /**
-     * That change is complete, or was withdrawn.
-     */
+    /** That change is complete, or was withdrawn. */
     HANDED_OVER
   }
 
-  /**
-   * The node has reread the subscription's stored definition.
-   */
+  /** The node has reread the subscription's stored definition. */
   record Defined(DesiredState desired) implements InstanceInput {}
 
   /** The instance owns its row now, and has found the last report of earlier owners in it. */
@@ -66,6 +62,7 @@ sealed interface InstanceInput {
 
   /**
    * The feed is open, but blocked.
+   *
    * @param interval the delay before it tries again, and reports the cause again if that persists
    */
   record FeedWaits(String cause, Duration interval) implements InstanceInput {}
@@ -79,12 +76,14 @@ sealed interface InstanceInput {
   record Passed(List<Delivery> events, boolean isParked) implements InstanceInput {}
 
   /**
-   * The backlog's first event must be parked for a later replay. {@code row} is empty if it is already.
+   * The backlog's first event must be parked for a later replay. {@code row} is empty if it is
+   * already.
    */
   record MustPark(List<Delivery> event, Optional<ParkedEvent> row) implements InstanceInput {}
 
   /**
-   * The backlog's first events have failed. This counts towards parking them only if they caused it.
+   * The backlog's first events have failed. This counts towards parking them only if they caused
+   * it.
    */
   record Refused(List<Delivery> events, boolean isCausedByEvents, String error)
       implements InstanceInput {}

@@ -22,7 +22,6 @@ import io.holdfast.internal.subscription.instance.InstanceState.Placed;
 import io.holdfast.internal.subscription.instance.InstanceState.Reading;
 import io.holdfast.internal.subscription.instance.InstanceState.Resting;
 import io.holdfast.internal.subscription.instance.InstanceState.Skipping;
-import io.holdfast.internal.subscription.node.ProgressStore;
 import io.holdfast.internal.subscription.node.SubscriptionSettings;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
@@ -35,16 +34,30 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one instance of a durable subscription. An <em>instance</em> is a worker that feeds one share of the streams to the application's handler. This class is a pure function from a state and an input to the next state and a list of effects, which {@link InstanceRunner} carries out. So a simulation can test every interleaving.
+ * The state machine of one instance of a durable subscription. An <em>instance</em> is a worker
+ * that feeds one share of the streams to the application's handler. This class is a pure function
+ * from a state and an input to the next state and a list of effects, which {@link InstanceRunner}
+ * carries out. So a simulation can test every interleaving.
  *
- * <p>An instance has one step in flight at a time, so the handler is never called twice at once. An input only changes the state. Then, if no step is in flight, {@link Update#proceed} picks the next one. So a pause, a reset, a new deployment or a stop never interrupts a step. The steps come in this order:
+ * <p>An instance has one step in flight at a time, so the handler is never called twice at once. An
+ * input only changes the state. Then, if no step is in flight, {@link Update#proceed} picks the
+ * next one. So a pause, a reset, a new deployment or a stop never interrupts a step. The steps come
+ * in this order:
+ *
  * <ol>
- * <li>{@code Take} the instance's row in Cassandra from its previous owner, and {@code Open} the stored offset.
- * <li>{@code Offer} events to the handler, or {@code Park} them, which stores them for a later replay. At each poll, {@code Inspect} the stored progress for outside changes. After an unknown outcome or a new {@link DesiredState}, such as a reset, {@code Open} again.
- * <li>Store a last <em>report</em>, which is a checkpoint with a status. If the number of instances changes, {@code HandOver} the offset to the new ones.
+ *   <li>{@code Take} the instance's row in Cassandra from its previous owner, and {@code Open} the
+ *       stored offset.
+ *   <li>{@code Offer} events to the handler, or {@code Park} them, which stores them for a later
+ *       replay. At each poll, {@code Inspect} the stored progress for outside changes. After an
+ *       unknown outcome or a new {@link DesiredState}, such as a reset, {@code Open} again.
+ *   <li>Store a last <em>report</em>, which is a checkpoint with a status. If the number of
+ *       instances changes, {@code HandOver} the offset to the new ones.
  * </ol>
  *
- * <p>Whenever a reset or restore may have undone events, the effect {@code SuspendAnswers} makes callers of {@code awaitHandled} wait. {@code ResumeAnswers} follows once the instance knows its offset again.
+ * <p>Whenever a reset or restore may have undone events, the effect {@code SuspendAnswers} makes
+ * callers of {@code awaitHandled} wait. {@code ResumeAnswers} follows once the instance knows its
+ * offset again.
+ *
  * @param number the index of this instance
  * @param instances the number of instances, which determines this one's share of the streams
  * @param maxEvents the most events of a batch, or {@link EventHandling#ONE_BY_ONE}
@@ -56,9 +69,7 @@ record InstanceMachine(
     int instances,
     int maxEvents,
     boolean storesOffsets) {
-  /**
-   * The status reports a step as hanging after this many heartbeat intervals.
-   */
+  /** The status reports a step as hanging after this many heartbeat intervals. */
   private static final int OVERDUE_HEARTBEATS = 6;
 
   /**
@@ -104,9 +115,7 @@ record InstanceMachine(
         : new Update(this, state, now).apply(input);
   }
 
-  /**
-   * Processes one input, on a mutable copy of the {@link InstanceState}.
-   */
+  /** Processes one input, on a mutable copy of the {@link InstanceState}. */
   private static final class Update {
     private final InstanceMachine machine;
     private final SubscriptionSettings settings;
@@ -217,7 +226,9 @@ record InstanceMachine(
     }
 
     /**
-     * Ends an inspection. Without events, no success would ever clear an old failure from the status. So it is cleared here, when an {@link #obstacle} replaces it, or when the feed has been open for so long that it would have failed again by now.
+     * Ends an inspection. Without events, no success would ever clear an old failure from the
+     * status. So it is cleared here, when an {@link #obstacle} replaces it, or when the feed has
+     * been open for so long that it would have failed again by now.
      */
     private void inspected() {
       phase = new Idle();
@@ -233,7 +244,8 @@ record InstanceMachine(
     }
 
     /**
-     * Records why the feed waits. The next inspection shows it, so there is at most one report per poll.
+     * Records why the feed waits. The next inspection shows it, so there is at most one report per
+     * poll.
      */
     private void heldUp(InstanceInput.FeedWaits waits) {
       if (reading instanceof Following following) {
@@ -243,7 +255,8 @@ record InstanceMachine(
     }
 
     /**
-     * Shows a retried event in the status, unless the instance has a failure or a hanging call to show.
+     * Shows a retried event in the status, unless the instance has a failure or a hanging call to
+     * show.
      */
     private void recordRetried(Optional<String> event) {
       boolean isOverdue = phase instanceof Busy busy && busy.overdueAt().equals(ALREADY_OVERDUE);
@@ -260,7 +273,8 @@ record InstanceMachine(
     }
 
     /**
-     * Trouble other than a failed step: the feed is blocked, or an event is retried in the background.
+     * Trouble other than a failed step: the feed is blocked, or an event is retried in the
+     * background.
      */
     private Optional<String> obstacle() {
       return reading instanceof Following following
@@ -269,7 +283,8 @@ record InstanceMachine(
     }
 
     /**
-     * Clears a step's failure. An obstacle stays: the feed may deliver some streams and block others.
+     * Clears a step's failure. An obstacle stays: the feed may deliver some streams and block
+     * others.
      */
     private InstanceProgress withoutOwnFailure(InstanceProgress reached) {
       return obstacle().isPresent()
@@ -407,9 +422,7 @@ record InstanceMachine(
       }
     }
 
-    /**
-     * Halves the batch size, because the batch may have been too large for a timeout.
-     */
+    /** Halves the batch size, because the batch may have been too large for a timeout. */
     private void shrink(List<Delivery> events) {
       if (!Backlog.isSingle(events)) {
         batchSize = Math.max(1, Math.min(batchSize, events.size()) / 2);
@@ -473,9 +486,7 @@ record InstanceMachine(
       return isPaused ? State.PAUSED : State.RUNNING;
     }
 
-    /**
-     * Picks the next step. Earlier cases have priority.
-     */
+    /** Picks the next step. Earlier cases have priority. */
     private void proceed() {
       if (phase instanceof Busy || phase instanceof Ended) {
         return;
@@ -493,9 +504,7 @@ record InstanceMachine(
       }
     }
 
-    /**
-     * Whether the instance has begun to store its last report, after which it cannot continue.
-     */
+    /** Whether the instance has begun to store its last report, after which it cannot continue. */
     private boolean isLeaving() {
       return progress.state() == State.STOPPED;
     }
@@ -505,9 +514,7 @@ record InstanceMachine(
           || desired.definition().instances() != machine.instances;
     }
 
-    /**
-     * Stores the last report, without a retry, and then ends. Runs after each input until then.
-     */
+    /** Stores the last report, without a retry, and then ends. Runs after each input until then. */
     private void leave() {
       closeFeed();
       if (!isLeaving()) {
@@ -521,9 +528,7 @@ record InstanceMachine(
       }
     }
 
-    /**
-     * Hands the offset over if the number of instances is being changed; otherwise just ends.
-     */
+    /** Hands the offset over if the number of instances is being changed; otherwise just ends. */
     private void endOrHandOver() {
       Subscription old = latestDesired == null ? null : latestDesired.definition();
       if (isStopping || old == null || !old.isRescaling() || old.instances() != machine.instances) {

@@ -16,10 +16,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The in-memory offset and status of one instance of a subscription. Immutable.
  *
- * <p>The {@link InstanceMachine} updates it after each step. The {@link ReportSchedule} compares it with the last stored value to decide when the next checkpoint, or <em>report</em>, is due. For example, if {@code events} is 130 here and 100 in the last report, a crash would redeliver 30 events.
- * @param generation an id that changes with each reset and each new number of instances. The offset is valid only within it
+ * <p>The {@link InstanceMachine} updates it after each step. The {@link ReportSchedule} compares it
+ * with the last stored value to decide when the next checkpoint, or <em>report</em>, is due. For
+ * example, if {@code events} is 130 here and 100 in the last report, a crash would redeliver 30
+ * events.
+ *
+ * @param generation an id that changes with each reset and each new number of instances. The offset
+ *     is valid only within it
  * @param offset the offset from which a restart could continue
- * @param events counts the events that a crash would redeliver unless they are reported. It stays 0 if the handler stores the offset in its own transactions
+ * @param events counts the events that a crash would redeliver unless they are reported. It stays 0
+ *     if the handler stores the offset in its own transactions
  * @param handlingTime the time that handling these events has taken
  * @param state the state to report
  * @param attempts the consecutive failures, of any steps
@@ -84,6 +90,7 @@ record InstanceProgress(
 
   /**
    * Converts this to a stored report. A special number of attempts stands for "idle".
+   *
    * @param pulse the node's shared heartbeat, which then replaces this instance's own
    * @param warning is stored if there is no error
    */

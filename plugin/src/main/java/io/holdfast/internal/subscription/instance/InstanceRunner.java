@@ -38,9 +38,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one instance of a durable subscription, a worker that feeds one share of the streams to the handler. {@link InstanceMachine} makes all decisions. This class carries out its effects, such as reading the feed, calling the handler, storing checkpoints and setting timers, and feeds the results back as inputs. Use it only on its event loop.
+ * Runs one instance of a durable subscription, a worker that feeds one share of the streams to the
+ * handler. {@link InstanceMachine} makes all decisions. This class carries out its effects, such as
+ * reading the feed, calling the handler, storing checkpoints and setting timers, and feeds the
+ * results back as inputs. Use it only on its event loop.
  *
- * <p>Each instance regularly writes a <em>report</em>, its checkpoint and status, to its row, which also shows that it is alive. To save writes, the idle instances of a node share one heartbeat row, the <em>pulse</em>. An idle instance stores the pulse's id in its row, and counts as alive while that pulse beats.
+ * <p>Each instance regularly writes a <em>report</em>, its checkpoint and status, to its row, which
+ * also shows that it is alive. To save writes, the idle instances of a node share one heartbeat
+ * row, the <em>pulse</em>. An idle instance stores the pulse's id in its row, and counts as alive
+ * while that pulse beats.
  */
 public final class InstanceRunner implements InstanceControl {
   private final LocalSubscription local;
@@ -59,14 +65,13 @@ public final class InstanceRunner implements InstanceControl {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   private volatile InstanceState state;
-  private Optional<String> warning = Optional.empty(); // Stored in reports, for the command-line tool.
+  private Optional<String> warning =
+      Optional.empty(); // Stored in reports, for the command-line tool.
   private @Nullable FeedRun feed;
   private boolean isClosed;
   private volatile @Nullable UUID pulseInRow; // The pulse that the instance's row may name.
 
-  /**
-   * One subscription to the feed, from opening to cancelling.
-   */
+  /** One subscription to the feed, from opening to cancelling. */
   private final class FeedRun implements FeedReader.Follower {
     Runnable cancel = () -> {};
     CompletableFuture<Void> demand = new CompletableFuture<>(); // Completed to get more events.
@@ -105,6 +110,7 @@ public final class InstanceRunner implements InstanceControl {
 
   /**
    * Starts an instance.
+   *
    * @param local what this node's instances of the subscription share
    * @param replay gets the parked events that are due for another attempt
    * @param onEnd gets true if the number of instances has changed, and another runner should follow
@@ -201,9 +207,7 @@ public final class InstanceRunner implements InstanceControl {
     }
   }
 
-  /**
-   * Makes the node switch to a new pulse, so that this instance's row no longer looks alive.
-   */
+  /** Makes the node switch to a new pulse, so that this instance's row no longer looks alive. */
   private void endPulse() {
     UUID named = pulseInRow;
     if (named != null) {
@@ -212,7 +216,9 @@ public final class InstanceRunner implements InstanceControl {
   }
 
   /**
-   * Serves {@code awaitHandled}: replies when the events are handled. If the caller may have seen a reset that this node has not, the definition is read again first. A caller that gets no reply asks again.
+   * Serves {@code awaitHandled}: replies when the events are handled. If the caller may have seen a
+   * reset that this node has not, the definition is read again first. A caller that gets no reply
+   * asks again.
    */
   public void ask(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
     if (InstanceSlices.instanceOf(events.streamId(), machine.instances()) != number) {
@@ -234,7 +240,8 @@ public final class InstanceRunner implements InstanceControl {
   }
 
   /**
-   * The latest desired state. A pause is delayed while a retry is in flight, because a paused instance must not be handling an event.
+   * The latest desired state. A pause is delayed while a retry is in flight, because a paused
+   * instance must not be handling an event.
    */
   private DesiredState desired() {
     DesiredState latest = DesiredState.of(local);
@@ -341,7 +348,8 @@ public final class InstanceRunner implements InstanceControl {
     // Only Take is left. It locks previous owners out of the row, and returns their last report.
     var lastReport = local.store().take(local.name(), number, owner);
     return lastReport.thenCompose(
-        last -> local.read().thenApply(read -> new InstanceInput.Taken(DesiredState.of(local), last)));
+        last ->
+            local.read().thenApply(read -> new InstanceInput.Taken(DesiredState.of(local), last)));
   }
 
   private void follow(Effect.Follow order) {
@@ -413,7 +421,8 @@ public final class InstanceRunner implements InstanceControl {
   }
 
   /**
-   * Checks whether an idle instance can skip to the feed's end, so that old logs can be deleted. It finds the end first, and then checks that no event is ahead. The reverse order could skip one.
+   * Checks whether an idle instance can skip to the feed's end, so that old logs can be deleted. It
+   * finds the end first, and then checks that no event is ahead. The reverse order could skip one.
    */
   private void seek(Effect.Seek seek) {
     CompletionStage<FeedOffset> feedEnd = local.events().findOffset(FeedOffset.now());

@@ -7,10 +7,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one worker (instance) of a durable subscription, between two inputs of its {@link InstanceMachine}. It has two independent dimensions, because the feed may break while the handler is busy: the {@link Phase} is the current activity, and the {@link Reading} is the state of the feed. Immutable.
+ * The state of one worker (instance) of a durable subscription, between two inputs of its {@link
+ * InstanceMachine}. It has two independent dimensions, because the feed may break while the handler
+ * is busy: the {@link Phase} is the current activity, and the {@link Reading} is the state of the
+ * feed. Immutable.
+ *
  * @param checkpoint when the instance stores its next checkpoint
  * @param wanted the latest desired state; null until the instance owns its row
- * @param followed the desired state that it acts on, which catches up with {@code wanted} between two steps
+ * @param followed the desired state that it acts on, which catches up with {@code wanted} between
+ *     two steps
  * @param maxEvents the most events of the next batch
  * @param movedAt when the offset last moved, or the instance last tried to advance it
  * @param retried the status text about a failed event that is retried in the background
@@ -30,9 +35,7 @@ record InstanceState(
   /** The present activity. */
   sealed interface Phase {}
 
-  /**
-   * Nothing to do: no event has come, or the instance is paused, or it waits for a checkpoint.
-   */
+  /** Nothing to do: no event has come, or the instance is paused, or it waits for a checkpoint. */
   record Idle() implements Phase {}
 
   /** A step is in flight. From {@code overdueAt} on, the status says that it hangs. */
@@ -41,14 +44,10 @@ record InstanceState(
   /** The backoff after a failure. */
   record Resting() implements Phase {}
 
-  /**
-   * The last checkpoint is being stored.
-   */
+  /** The last checkpoint is being stored. */
   record Leaving() implements Phase {}
 
-  /**
-   * The number of instances is changing, and this one waits for the others.
-   */
+  /** The number of instances is changing, and this one waits for the others. */
   record HandingOver() implements Phase {}
 
   record Ended() implements Phase {}
@@ -77,9 +76,7 @@ record InstanceState(
   /** The feed has ended. A backoff follows when the step in flight has completed. */
   record Broken(Optional<String> error) implements Reading {}
 
-  /**
-   * Whether the instance knows its offset, and has no event to handle.
-   */
+  /** Whether the instance knows its offset, and has no event to handle. */
   boolean isWaiting() {
     return reading instanceof Placed
         || (reading instanceof Following following && following.backlog().isEmpty());

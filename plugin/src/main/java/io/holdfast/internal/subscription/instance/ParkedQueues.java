@@ -23,16 +23,22 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * An in-memory view of the events that one instance of a subscription has <em>parked</em>, that is, stored in Cassandra for a later replay. It keeps a queue of versions per stream, so that the instance can tell without a read that an event has no parked predecessor. The instance uses it in one step at a time.
+ * An in-memory view of the events that one instance of a subscription has <em>parked</em>, that is,
+ * stored in Cassandra for a later replay. It keeps a queue of versions per stream, so that the
+ * instance can tell without a read that an event has no parked predecessor. The instance uses it in
+ * one step at a time.
  *
- * <p>Only the instance parks events, but anybody may remove them. So a queue is a superset of what is stored, and the rows are read before a decision depends on one. For example, a stream's queue has 5 and 6, and an operator replays both on another node. When 7 arrives, {@link #mayAffect} says that it may have to wait. {@link #ahead} then finds no rows and empties the queue, and the handler gets 7.
+ * <p>Only the instance parks events, but anybody may remove them. So a queue is a superset of what
+ * is stored, and the rows are read before a decision depends on one. For example, a stream's queue
+ * has 5 and 6, and an operator replays both on another node. When 7 arrives, {@link #mayAffect}
+ * says that it may have to wait. {@link #ahead} then finds no rows and empties the queue, and the
+ * handler gets 7.
  *
- * <p>The instance calls {@link #refresh} at each poll, but only some calls list all rows again. If too many tombstones make that listing fail, the queues are unknown, and any event may be parked.
+ * <p>The instance calls {@link #refresh} at each poll, but only some calls list all rows again. If
+ * too many tombstones make that listing fail, the queues are unknown, and any event may be parked.
  */
 final class ParkedQueues {
-  /**
-   * A long listing is costly, so one refresh is skipped for every 200 parked events.
-   */
+  /** A long listing is costly, so one refresh is skipped for every 200 parked events. */
   private static final int EVENTS_PER_SKIP = 200;
 
   /**
@@ -67,16 +73,12 @@ final class ParkedQueues {
     this.keepsOrder = keepsOrder;
   }
 
-  /**
-   * The number of parked events, without streams that are still retried. Thread-safe.
-   */
+  /** The number of parked events, without streams that are still retried. Thread-safe. */
   int parkedCount() {
     return parkedCount;
   }
 
-  /**
-   * The failed events that are still retried, one per stream. Thread-safe.
-   */
+  /** The failed events that are still retried, one per stream. Thread-safe. */
   List<ParkedEvent> retriedRows() {
     return retriedRows;
   }
@@ -87,9 +89,7 @@ final class ParkedQueues {
     parkedCount = Math.max(0, rowCount.orElse(0) - inRetriedStreams);
   }
 
-  /**
-   * How many other events are parked, which decides whether this one may be; empty if unknown.
-   */
+  /** How many other events are parked, which decides whether this one may be; empty if unknown. */
   OptionalInt countBeside(Delivery event) {
     boolean isCounted = rowCount.isPresent() && mayBeParked(event);
     return isCounted ? OptionalInt.of(rowCount.getAsInt() - 1) : rowCount;
@@ -143,9 +143,7 @@ final class ParkedQueues {
     }
   }
 
-  /**
-   * Parks an event. Idempotent.
-   */
+  /** Parks an event. Idempotent. */
   CompletionStage<Void> add(ParkedEvent row) {
     remember(row);
     if (addedIds.add(row.generation()) && rowCount.isPresent()) {
@@ -155,9 +153,7 @@ final class ParkedQueues {
     return rows.park(row);
   }
 
-  /**
-   * Whether this instance has parked the row since it opened the feed.
-   */
+  /** Whether this instance has parked the row since it opened the feed. */
   boolean hasAdded(ParkedEvent row) {
     return addedIds.contains(row.generation());
   }

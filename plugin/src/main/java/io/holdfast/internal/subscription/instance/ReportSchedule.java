@@ -12,13 +12,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when an instance of a durable subscription writes its <em>report</em>: its checkpoint and its status. More reports mean fewer redelivered events after a crash, but cost more writes. Immutable; {@link InstanceMachine} calls {@link #next} after each input.
+ * Decides when an instance of a durable subscription writes its <em>report</em>: its checkpoint and
+ * its status. More reports mean fewer redelivered events after a crash, but cost more writes.
+ * Immutable; {@link InstanceMachine} calls {@link #next} after each input.
  *
- * <p>A report is due when the status changes, after {@code checkpoint-events} events, after {@code checkpoint-interval} if there was any event, and otherwise after {@code heartbeat-interval}. One write is in flight at a time. It {@linkplain #gainsByOverlap may begin early}, while the handler continues.
+ * <p>A report is due when the status changes, after {@code checkpoint-events} events, after {@code
+ * checkpoint-interval} if there was any event, and otherwise after {@code heartbeat-interval}. One
+ * write is in flight at a time. It {@linkplain #gainsByOverlap may begin early}, while the handler
+ * continues.
  *
- * <p>An idle instance avoids writes. Its report names the node's shared heartbeat, the {@link Pulse}, whose beats then show that it is alive.
+ * <p>An idle instance avoids writes. Its report names the node's shared heartbeat, the {@link
+ * Pulse}, whose beats then show that it is alive.
  *
- * <p>With the defaults, an instance that handles 3 events reports them after 1 s (mode {@code EVENTS}). After 5 s more ({@code HEARTBEAT}) it reports that it is idle. From then on it relies on the pulse ({@code PULSE}), and writes once an hour.
+ * <p>With the defaults, an instance that handles 3 events reports them after 1 s (mode {@code
+ * EVENTS}). After 5 s more ({@code HEARTBEAT}) it reports that it is idle. From then on it relies
+ * on the pulse ({@code PULSE}), and writes once an hour.
+ *
  * @param stored the last report that is known to be stored
  * @param writeTime how long the write of that report took
  * @param pulse the pulse that this report names, while the instance may rely on it
@@ -30,9 +39,7 @@ record ReportSchedule(
     Duration writeTime,
     Optional<UUID> pulse,
     int count) {
-  /**
-   * No reports: the instance does not own its row yet, or has written its last report.
-   */
+  /** No reports: the instance does not own its row yet, or has written its last report. */
   static final ReportSchedule OFF =
       new ReportSchedule(Mode.OFF, null, Duration.ZERO, Optional.empty(), 0);
 
@@ -40,14 +47,10 @@ record ReportSchedule(
   static final ReportSchedule FIRST =
       new ReportSchedule(Mode.WRITTEN, null, Duration.ZERO, Optional.empty(), 0);
 
-  /**
-   * An idle instance checks after this many beats whether another owner has replaced it.
-   */
+  /** An idle instance checks after this many beats whether another owner has replaced it. */
   private static final int BEATS_PER_OWNER_CHECK = 3;
 
-  /**
-   * The event that the next write waits for.
-   */
+  /** The event that the next write waits for. */
   enum Mode {
     OFF,
     WRITING, // the write in flight
@@ -58,17 +61,18 @@ record ReportSchedule(
     PULSE // the end of the beats that replace writes
   }
 
-  /**
-   * Whether a checkpoint must be stored before the handler gets another event.
-   */
+  /** Whether a checkpoint must be stored before the handler gets another event. */
   boolean isFull(InstanceProgress current, SubscriptionSettings settings) {
     return stored == null || current.events() - stored.events() >= settings.checkpointEvents();
   }
 
   /**
-   * Whether to write a checkpoint after half of {@code checkpoint-events}, while the handler works on the other half.
+   * Whether to write a checkpoint after half of {@code checkpoint-events}, while the handler works
+   * on the other half.
    *
-   * <p>Say the handler needs the time H for all these events, and a write takes W. Stopping for one write costs H + W. Two overlapped writes cost the greater of H and 2 W, which is less only if H exceeds W. The times affect speed only: {@link #isFull} alone bounds the redelivery.
+   * <p>Say the handler needs the time H for all these events, and a write takes W. Stopping for one
+   * write costs H + W. Two overlapped writes cost the greater of H and 2 W, which is less only if H
+   * exceeds W. The times affect speed only: {@link #isFull} alone bounds the redelivery.
    */
   private boolean gainsByOverlap(
       InstanceProgress current, InstanceProgress reported, SubscriptionSettings settings) {
@@ -83,6 +87,7 @@ record ReportSchedule(
 
   /**
    * Emits whichever effect is due: a write, a beat, or a timer. Returns the next schedule.
+   *
    * @param isWaiting whether the instance knows its offset, and has no event to handle
    * @param isTimerDue whether the timer has just ended
    */

@@ -13,11 +13,17 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * Decides what a durable subscription does with an event that has failed, or whose stream has a failed event. The event goes to the handler, or is <em>parked</em> (stored for a later replay, so that other events can continue), or blocks the instance until a retry succeeds. A pure function.
+ * Decides what a durable subscription does with an event that has failed, or whose stream has a
+ * failed event. The event goes to the handler, or is <em>parked</em> (stored for a later replay, so
+ * that other events can continue), or blocks the instance until a retry succeeds. A pure function.
  *
- * <p>The {@link FailurePolicy} limits how many events may be parked. Under every policy but {@code parkEvent}, no event overtakes a parked one of its stream, so later events are parked behind it.
+ * <p>The {@link FailurePolicy} limits how many events may be parked. Under every policy but {@code
+ * parkEvent}, no event overtakes a parked one of its stream, so later events are parked behind it.
+ *
  * @param parked how many other events the instance has parked; empty if they cannot be counted
- * @param hasSkips whether an operator has ever asked to skip an event. Until then, {@code retryForever} parks nothing behind a failed event, such as one that an earlier policy has parked
+ * @param hasSkips whether an operator has ever asked to skip an event. Until then, {@code
+ *     retryForever} parks nothing behind a failed event, such as one that an earlier policy has
+ *     parked
  */
 record WaitRule(
     FailurePolicy policy, SubscriptionSettings settings, OptionalInt parked, boolean hasSkips) {
@@ -35,14 +41,10 @@ record WaitRule(
 
   record Park(WaitReason reason) implements Decision {}
 
-  /**
-   * The stream's parked events are due, and are replayed first. Adding more could starve them.
-   */
+  /** The stream's parked events are due, and are replayed first. Adding more could starve them. */
   record ReplayFirst(ParkedEvent first) implements Decision {}
 
-  /**
-   * Block the instance, and try again after a backoff.
-   */
+  /** Block the instance, and try again after a backoff. */
   record Hold(String cause) implements Decision {}
 
   /** Decides about a new event, given the parked event that must come before it, if any. */
@@ -76,7 +78,10 @@ record WaitRule(
   }
 
   /**
-   * Decides after a failure, which {@code attempts} includes. Under {@code parkStream}, the default backoffs of 200 and 400 ms block the instance. Another 800 ms would exceed {@link #MAX_HOLD}, so the third failure parks the event for retries in the background, and the other streams continue.
+   * Decides after a failure, which {@code attempts} includes. Under {@code parkStream}, the default
+   * backoffs of 200 and 400 ms block the instance. Another 800 ms would exceed {@link #MAX_HOLD},
+   * so the third failure parks the event for retries in the background, and the other streams
+   * continue.
    */
   Decision afterFailure(Blame blame, int attempts, String error) {
     if (blame == Blame.OUTAGE || !hasRoomUnder(policy)) {

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * with a {@link Retirement} in place of the stored build. All nodes then stop it. Each call reads
  * the retirements, and continues from there. So a repeated call finishes the work after a crash,
  * and several callers may work at once. Each write of a retirement, as by {@code setBuild}, is
- * conditional. Before any other change, a caller <em>confirms</em> the retirement: it reads it
- * again, and stops if another caller has <em>overtaken</em> it.
+ * conditional. Before any other change, a caller confirms the retirement: it reads it again, and
+ * stops if another caller has overtaken it.
  *
  * <pre>
  * old name    new name    next step

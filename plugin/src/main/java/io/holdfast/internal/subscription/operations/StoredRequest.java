@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stored command could run long after its operator has given up: when a rollout replaces nodes
  * that ignore it, or when a restore brings it back. So no row alone starts any work. A node makes
- * an <em>offer</em> with a new id, which it remembers only in memory, and works only if the sender
- * accepts that offer. A sender accepts at most one. So a request runs at most once, and never if
- * its sender has accepted none. No clock is involved.
+ * an offer with a new id, which it remembers only in memory, and works only if the sender accepts
+ * that offer. A sender accepts at most one. So a request runs at most once, and never if its sender
+ * has accepted none. No clock is involved.
  *
  * @param id tells the request from another one that has had the same row
  * @param answer the result, or the message of the failure

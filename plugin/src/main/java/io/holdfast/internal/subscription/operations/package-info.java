@@ -2,7 +2,8 @@
 /**
  * The operations on a subscription that the Java API, the tool and the console share.
  *
- * <p><b>Tests.</b> In {@code dev/integration-tests}, see {@code it.subscription.RequestedReplayTest} and {@code it.subscription.AcceptedRollbackTest}.
+ * <p><b>Tests.</b> In {@code dev/integration-tests}, see {@code
+ * it.subscription.RequestedReplayTest} and {@code it.subscription.AcceptedRollbackTest}.
  */
 @NullMarked
 package io.holdfast.internal.subscription.operations;

@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 /**
  * Removes data that a handler without transactions has written after its subject's erasure. For
  * example, a call begins, {@code onErased} runs, and then the call writes. That can happen to a
- * replay, a former owner, or a call that was given up. So each call ends with a <em>check</em>,
- * which repeats {@code onErased} for its erased subjects. This includes events that arrive erased:
+ * replay, a former owner, or a call that was given up. So each call ends with a check, which
+ * repeats {@code onErased} for its erased subjects. This includes events that arrive erased:
  * another node may have handled them earlier, and died before its check. Thread-safe.
  */
 final class LateEffects {

@@ -43,10 +43,10 @@ import java.util.stream.IntStream;
  * The progress of a read model in SQL. Its <em>ledger</em>, the {@link LedgerStore}, has the
  * offsets, the parked events and the last handled version of each stream.
  *
- * <p>A handover changes the number of instances: {@link #freeze} makes each offset <em>final</em>,
- * and {@link #assign} divides these among the new instances. A restore may undo both. For example,
- * 4 instances run, and a backup brings back the <em>foreign</em> offsets of 2. Each instance then
- * begins where the subscription began. That is safe: the ledger leaves out the events that it has.
+ * <p>A handover changes the number of instances: {@link #freeze} makes each offset final, and
+ * {@link #assign} divides these among the new instances. A restore may undo both. For example, 4
+ * instances run, and a backup brings back the foreign offsets of 2. Each instance then begins where
+ * the subscription began. That is safe: the ledger leaves out the events that it has.
  */
 final class LedgerProgress implements ProgressStore {
   /** A pool may wait much longer for a database that is down. */

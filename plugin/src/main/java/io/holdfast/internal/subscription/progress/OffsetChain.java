@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction that has failed may have been committed all the same, and somebody else may have
  * committed one meanwhile. So the stored offset is read after each failure. After any change, the
- * instance is <em>displaced</em>: it must open the store again. Even the offset that it has tried
- * proves no commit, because a former owner may have stored the same after parking the event. If the
- * read fails, too, the database is probably away, and the stage fails.
+ * instance is displaced: it must open the store again. Even the offset that it has tried proves no
+ * commit, because a former owner may have stored the same after parking the event. If the read
+ * fails, too, the database is probably away, and the stage fails.
  *
  * <p>The links let a read tell the instance's own commits from a restore. For example, a read
  * begins at offset 10, while the instance commits 20 and tries 30. Each of these is a valid answer.

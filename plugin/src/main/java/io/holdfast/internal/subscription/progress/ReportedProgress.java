@@ -24,10 +24,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tracks a subscription's progress for a handler without transactions, which gets each event at least once. The only stored progress is the checkpoint that each instance reports to Cassandra. So this {@link ProgressStore} mostly just calls the handler, and {@code open}, {@code park} and {@code freeze} have nothing to store.
+ * Tracks a subscription's progress for a handler without transactions, which gets each event at
+ * least once. The only stored progress is the checkpoint that each instance reports to Cassandra.
+ * So this {@link ProgressStore} mostly just calls the handler, and {@code open}, {@code park} and
+ * {@code freeze} have nothing to store.
  *
- * <p>The calls of one instance run one after the other, but do not wait for a call that has timed out.
- * @param late present if the handler follows erasures of personal data. It repeats an erasure if a slow call may have written the data afterwards
+ * <p>The calls of one instance run one after the other, but do not wait for a call that has timed
+ * out.
+ *
+ * @param late present if the handler follows erasures of personal data. It repeats an erasure if a
+ *     slow call may have written the data afterwards
  */
 record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
     implements ProgressStore {
@@ -90,9 +96,7 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
     };
   }
 
-  /**
-   * Bypasses the instance's queue, so that a handler can wait for a replay without a deadlock.
-   */
+  /** Bypasses the instance's queue, so that a handler can wait for a replay without a deadlock. */
   @Override
   public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
     return callHandler(Turn.NONE, parts);

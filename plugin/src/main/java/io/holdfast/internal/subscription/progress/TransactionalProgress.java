@@ -44,7 +44,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>In a <em>handover</em> from 2 to 4 instances, {@link #freeze} rewrites both strings as meant
  * for {@code NONE} instances, so that a late transaction fails its comparison. Then {@link #assign}
- * writes the 4 new ones. A string is <em>foreign</em> if it is for another number of instances.
+ * writes the 4 new ones. A string is foreign if it is for another number of instances.
  *
  * @param allowsOverlap if false, the handler gets the calls of an instance one at a time
  * @param waitingReads by instance, without overlap. Reads that wait for their turn share one call,

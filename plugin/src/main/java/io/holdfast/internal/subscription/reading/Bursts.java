@@ -16,9 +16,13 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream stage that collects elements into groups of a limited weight while downstream is busy. A failure is passed on only after the elements before it.
+ * A stream stage that collects elements into groups of a limited weight while downstream is busy. A
+ * failure is passed on only after the elements before it.
  *
- * <p>Pekko's {@code batchWeighted} would emit the first element of a burst alone. This stage first sends itself a message through an executor, and the stream handles that only after the elements that it already has. So the whole burst becomes one group without a timer. The timing affects only the size of groups.
+ * <p>Pekko's {@code batchWeighted} would emit the first element of a burst alone. This stage first
+ * sends itself a message through an executor, and the stream handles that only after the elements
+ * that it already has. So the whole burst becomes one group without a timer. The timing affects
+ * only the size of groups.
  */
 final class Bursts<T> extends GraphStage<FlowShape<T, List<T>>> {
   private final Inlet<T> in = Inlet.create("Bursts.in");

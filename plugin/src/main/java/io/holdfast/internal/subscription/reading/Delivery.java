@@ -8,18 +8,20 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.FeedPosition;
 
 /**
- * An item that the feed delivers to a durable subscription: an event for the handler, an event that is left to a newer version of the application, or one that could not be deserialized.
+ * An item that the feed delivers to a durable subscription: an event for the handler, an event that
+ * is left to a newer version of the application, or one that could not be deserialized.
  *
- * <p>Usually an item is one stored event. If an upcaster splits an event into three <em>parts</em>, there are three items with the same stream and version, and only the third is {@link #last}. The offsets of the first two usually include the number of their part, so that a reader can resume within the event.
+ * <p>Usually an item is one stored event. If an upcaster splits an event into three <em>parts</em>,
+ * there are three items with the same stream and version, and only the third is {@link #last}. The
+ * offsets of the first two usually include the number of their part, so that a reader can resume
+ * within the event.
  */
 public sealed interface Delivery {
   String streamId();
 
   long version();
 
-  /**
-   * The offset after this item.
-   */
+  /** The offset after this item. */
   FeedOffset offset();
 
   /** Whether no further part of the same stored event follows. */
@@ -42,27 +44,21 @@ public sealed interface Delivery {
     return last() || FeedPosition.of(offset()).usedParts(streamId()) > 0;
   }
 
-  /**
-   * An offset that identifies just this part. The last part's own offset means the whole event.
-   */
+  /** An offset that identifies just this part. The last part's own offset means the whole event. */
   default FeedOffset offsetOfPart() {
     return last() && part() > 0
         ? FeedPosition.of(offset()).afterPart(streamId(), part())
         : offset();
   }
 
-  /**
-   * Whether a parked (failed and stored) event is this event, or this part of it.
-   */
+  /** Whether a parked (failed and stored) event is this event, or this part of it. */
   default boolean isParkedAs(ParkedEvent parked) {
     return version() == parked.version()
         && streamId().equals(parked.streamId())
         && (!(this instanceof Given) || parked.part().stream().allMatch(named -> named == part()));
   }
 
-  /**
-   * An event that only a newer version of the application can handle.
-   */
+  /** An event that only a newer version of the application can handle. */
   record Deferred(String streamId, long version, FeedOffset offset, String reason)
       implements Delivery {
     @Override

@@ -10,28 +10,25 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The feed of all events, as a durable subscription reads it. {@link StreamedFeed} implements it with Pekko Streams; a simulation can replace that.
+ * The feed of all events, as a durable subscription reads it. {@link StreamedFeed} implements it
+ * with Pekko Streams; a simulation can replace that.
  *
- * <p>An upcaster may split a stored event into several parts, so an event is a list with one {@link Delivery} per part. Reading continues after an event that cannot be deserialized. Callbacks run on any thread.
+ * <p>An upcaster may split a stored event into several parts, so an event is a list with one {@link
+ * Delivery} per part. Reading continues after an event that cannot be deserialized. Callbacks run
+ * on any thread.
  */
 public interface FeedReader {
-  /**
-   * Chooses the events to deliver. An empty result ends the reading, as after a new deployment.
-   */
+  /** Chooses the events to deliver. An empty result ends the reading, as after a new deployment. */
   interface EventSelector {
     CompletionStage<Optional<List<List<Delivery>>>> select(List<List<Delivery>> events);
   }
 
-  /**
-   * The receiver of an endless read.
-   */
+  /** The receiver of an endless read. */
   interface Follower extends WaitListener {
     /** Receives the parts of one or more events. The next call waits for the returned stage. */
     CompletionStage<?> deliver(List<Delivery> deliveries);
 
-    /**
-     * The read has failed or ended without being cancelled.
-     */
+    /** The read has failed or ended without being cancelled. */
     void ended(Optional<Throwable> failure);
   }
 

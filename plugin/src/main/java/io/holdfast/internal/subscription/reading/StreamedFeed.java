@@ -30,34 +30,40 @@ import scala.util.Success;
 import scala.util.Try;
 
 /**
- * Reads the feed for a durable subscription, with Pekko Streams. The pipeline of {@link #follow} has these stages:
+ * Reads the feed for a durable subscription, with Pekko Streams. The pipeline of {@link #follow}
+ * has these stages:
+ *
  * <ol>
- * <li>Read the events. One that cannot be deserialized is delivered as unreadable, and reading continues after it.
- * <li>Join the parts of each event that an upcaster has split. From here on, an event is a {@code List<Delivery>}.
- * <li>Group the events that are available, and let the {@link EventSelector} choose those that this version of the application handles.
- * <li>For a handler of batches, collect more events while it is busy.
- * <li>Deliver them to the {@link Follower}, which is the subscription's instance, once it has finished the previous ones.
+ *   <li>Read the events. One that cannot be deserialized is delivered as unreadable, and reading
+ *       continues after it.
+ *   <li>Join the parts of each event that an upcaster has split. From here on, an event is a {@code
+ *       List<Delivery>}.
+ *   <li>Group the events that are available, and let the {@link EventSelector} choose those that
+ *       this version of the application handles.
+ *   <li>For a handler of batches, collect more events while it is busy.
+ *   <li>Deliver them to the {@link Follower}, which is the subscription's instance, once it has
+ *       finished the previous ones.
  * </ol>
  */
 public record StreamedFeed(ActorSystem<?> system, EventStore store) implements FeedReader {
   /** The most bytes that wait for a busy handler. A larger event comes alone. */
   private static final long MAX_WAITING_BYTES = 8 << 20;
 
-  /**
-   * One delivery has as many whole batches as fit into this number of events, and at least one.
-   */
+  /** One delivery has as many whole batches as fit into this number of events, and at least one. */
   private static final int EVENTS_AT_ONCE = 4_000;
 
-  /**
-   * The most bytes that are passed to the selector together.
-   */
+  /** The most bytes that are passed to the selector together. */
   private static final long MAX_GROUP_BYTES = 512 << 10;
 
   private static final long MIN_EVENT_BYTES = 256; // Limits the number of events in a group.
 
   @Override
   public Runnable follow(
-      FeedFilter filter, FeedOffset from, int maxEvents, EventSelector selector, Follower follower) {
+      FeedFilter filter,
+      FeedOffset from,
+      int maxEvents,
+      EventSelector selector,
+      Follower follower) {
     Attributes waits = Attributes.none().and(follower); // The feed tells it why it waits.
     Source<List<Delivery>, NotUsed> all =
         events(offset -> store.subscribeAll(filter, offset).addAttributes(waits), from);
@@ -73,7 +79,8 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   }
 
   /**
-   * Selects in groups: per event, the selector's read and message would cost more than many handlers.
+   * Selects in groups: per event, the selector's read and message would cost more than many
+   * handlers.
    */
   private Source<List<List<Delivery>>, NotUsed> selectedInGroups(
       Source<List<Delivery>, NotUsed> events, EventSelector selector) {

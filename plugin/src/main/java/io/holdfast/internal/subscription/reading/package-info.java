@@ -2,7 +2,8 @@
 /**
  * The feed, as a subscription reads it.
  *
- * <p><b>Tests.</b> In this package, start with {@code BurstsTest}. In {@code dev/integration-tests}, see {@code it.subscription.DurableSubscriptionTest}.
+ * <p><b>Tests.</b> In this package, start with {@code BurstsTest}. In {@code
+ * dev/integration-tests}, see {@code it.subscription.DurableSubscriptionTest}.
  */
 @NullMarked
 package io.holdfast.internal.subscription.reading;

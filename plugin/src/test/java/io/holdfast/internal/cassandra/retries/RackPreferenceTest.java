@@ -114,7 +114,8 @@ class RackPreferenceTest implements RequestRetries.Driver {
     Clocks clocks =
         new Clocks(
             InstantSource.system(), () -> nowMillis * 1_000_000, time -> after(time.toMillis()));
-    return new RequestRetries(this, RequestRetriesWorld.DEFAULTS, Optional.of(rack), clocks, () -> {});
+    return new RequestRetries(
+        this, RequestRetriesWorld.DEFAULTS, Optional.of(rack), clocks, () -> {});
   }
 
   /** Sends one request per millisecond. */
@@ -158,7 +159,10 @@ class RackPreferenceTest implements RequestRetries.Driver {
     return (isLocal ? localFails : othersFail)
         ? CompletableFuture.failedFuture(new ClosedConnectionException("closed"))
         : after(isLocal ? localMillis : REMOTE_MILLIS)
-            .thenApply(due -> RequestRetriesWorld.answerOf(isLocal ? LOCAL : RequestRetriesWorld.NODES.get(0)));
+            .thenApply(
+                due ->
+                    RequestRetriesWorld.answerOf(
+                        isLocal ? LOCAL : RequestRetriesWorld.NODES.get(0)));
   }
 
   @Override

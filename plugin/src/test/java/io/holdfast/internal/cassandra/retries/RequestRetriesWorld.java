@@ -20,8 +20,8 @@ import com.datastax.oss.driver.internal.core.cql.EmptyColumnDefinitions;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
-import io.holdfast.internal.cassandra.retries.RequestRetries.Answer;
 import io.holdfast.internal.cassandra.retries.Failures.Sent;
+import io.holdfast.internal.cassandra.retries.RequestRetries.Answer;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -38,9 +38,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write through the real {@link RequestRetries}, with three coordinators and a virtual clock. The
- * first coordinator may be frozen. Each is in a rack of its name. The model leaves out the driver's
- * own retries and its timeout, and gives all timers one length.
+ * One write through the real {@link RequestRetries}, with three coordinators and a virtual clock.
+ * The first coordinator may be frozen. Each is in a rack of its name. The model leaves out the
+ * driver's own retries and its timeout, and gives all timers one length.
  */
 final class RequestRetriesWorld implements RequestRetries.Driver {
   enum Kind {

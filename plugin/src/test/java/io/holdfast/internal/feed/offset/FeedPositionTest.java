@@ -181,7 +181,8 @@ class FeedPositionTest {
   @Test
   void standsForItsPlace() {
     LogPositions logPositions =
-        LogPositions.of(4, new TreeMap<>(Map.of(1L, 203L, 3L, 17L))).at(new PositionInRow(3, 0, 12));
+        LogPositions.of(4, new TreeMap<>(Map.of(1L, 203L, 3L, 17L)))
+            .at(new PositionInRow(3, 0, 12));
     assertThat(FeedPosition.of(logPositions)).hasToString("4:1.203,3.17@3.0.12");
     assertThat(FeedPosition.parse("4:1.203,3.17@3.0.12").logPositions()).contains(logPositions);
   }

@@ -238,7 +238,11 @@ final class ModelLog {
     return new FeedReader() {
       @Override
       public Runnable follow(
-          FeedFilter filter, FeedOffset from, int maxEvents, EventSelector sieve, Follower follower) {
+          FeedFilter filter,
+          FeedOffset from,
+          int maxEvents,
+          EventSelector sieve,
+          Follower follower) {
         Reading reading =
             new Reading(
                 machine,
