@@ -75,9 +75,10 @@ final class AppendGroup implements InFlight {
 
   private final long baseVersion;
   private final long timestampMillis;
-  private final Duration
-      transactionTimeout; // In a transaction, limits the wait in the queue and that for the
-  // decision.
+
+  /** In a transaction, limits the wait in the queue, and again the wait for the decision. */
+  private final Duration transactionTimeout;
+
   private final Comparison comparison;
   private final List<RecordedEvent> events = new ArrayList<>();
   private final List<Answer> answers = new ArrayList<>();

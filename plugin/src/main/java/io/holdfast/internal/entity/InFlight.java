@@ -4,9 +4,13 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.protocol.StreamReply;
 import java.util.List;
 
-/** Commands whose request to the journal is in flight. Its outcome answers them. */
+/**
+ * The commands for which a stream's actor has a request to the journal in flight: either a group of appends, or one change such as a deletion. The actor reports the request's outcome here, and the implementation replies to each command's sender.
+ */
 sealed interface InFlight permits AppendGroup, ChangeInFlight {
-  /** After a failed request, answers commands that write nothing, such as those with a conflict. */
+  /**
+   * After a failed request, the reply to commands that would have written nothing, such as conflicts.
+   */
   StreamReply.Unavailable NOT_CONFIRMED =
       new StreamReply.Unavailable(
           "the stream's version was to be confirmed, and is not known yet; try again");

@@ -238,10 +238,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (message instanceof SearchEnded searched) {
       return onSearchEnded(searched);
     } else if (message instanceof StreamCommand.Stop) {
-      stopping =
-          true; // Accepted commands are still written, and the shard delivers no new ones. But if
-      // Cassandra is unreachable, stop at once: each command would delay the shard's move
-      // until its timeout.
+      stopping = true; // Accepted commands are still written. The shard delivers no new ones.
+      // Without Cassandra, stop at once: each command would delay the shard's move by its timeout.
       return phase instanceof Busy && environment.contact().isLost()
           ? Behaviors.stopped()
           : proceed();

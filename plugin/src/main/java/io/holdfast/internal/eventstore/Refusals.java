@@ -22,7 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Converts refusals, invalid input and failures to the exceptions of the event store. */
+/**
+ * Creates the exceptions of the event store's public API: from a stream's negative reply, from invalid input, or from a failure of storage. The exception's class tells the caller whether the request was rejected, met a conflict, was unavailable (nothing stored), or has an unknown outcome.
+ */
 public final class Refusals {
   /** Stands for the stream id in exceptions that concern no single stream. */
   public static final String ALL_STREAMS = "*";
@@ -39,7 +41,7 @@ public final class Refusals {
       return new RejectedException(
           streamId, "stream '%s': %s".formatted(streamId, rejected.reason()));
     } else if (reply instanceof StreamReply.Overloaded overloaded) {
-      // Not formatted, because a refusal must cost much less than a call.
+      // Concatenates instead of formatting, because refusing under overload must be cheap.
       return new OverloadedException(
           streamId, "stream '" + streamId + "' is overloaded: " + overloaded.reason());
     } else if (reply instanceof StreamReply.Unavailable unavailable) {

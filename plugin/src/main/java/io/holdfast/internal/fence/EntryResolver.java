@@ -10,33 +10,39 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells the feed whether to deliver a log entry whose writer stopped before it logged the outcome.
- * It goes by how far the entry's stream {@linkplain SettledReads is settled}. Thread-safe.
+ * Finds out whether the feed should deliver a batch whose writer logged it, but stopped before it logged the outcome. It compares the log entry with the stream's {@linkplain SettledReads final history}. Thread-safe.
  *
  * <p>An entry may be stored before its event, so a missing event proves nothing by itself:
- *
  * <ol>
- *   <li>A's log names event 5, but the stream ends at 4. A may only be slow.
- *   <li>This class revokes A's epoch. A reads its revocations after it has stored an event, so it
- *       cannot acknowledge an event that arrives from now on.
- *   <li>It reads the stream again. Only if event 5 is still missing is the entry void.
+ * <li>Writer A's log lists event 5, but the stream ends at 4. A may only be slow.
+ * <li>This class revokes A's ownership of the stream (its epoch). A checks for revocations after it has stored an event, so it cannot acknowledge an event that arrives from now on.
+ * <li>It reads the stream again. If event 5 is still missing, the entry is void, and readers skip it.
  * </ol>
  *
- * <p>Another node's revocation saves step 2. This class sees only its copy, so it relies on {@link
- * FenceStorage#revoke} to write to A's inbox first.
+ * <p>If another node has already revoked A, step 2 is skipped. This class sees only the per-stream copy of that revocation, so it relies on {@link FenceStorage#revoke} to notify A first.
  */
 public final class EntryResolver {
   /** Whether readers deliver an entry's batch, skip it, or must ask again. */
   public enum Verdict {
-    /** It is settled in its stream. */
+    /**
+     * Deliver: the batch is in its stream for good.
+     */
     VALID,
-    /** It is not acknowledged by this entry, and never will be. */
+    /**
+     * Skip: the batch was not acknowledged through this entry, and never will be.
+     */
     VOID,
-    /** Its stream is being claimed. It may have been acknowledged. */
+    /**
+     * Ask again: the stream is being taken over, and the batch may have been acknowledged.
+     */
     IN_DOUBT,
-    /** It is not stored, and so not acknowledged, but may still come. */
+    /**
+     * Ask again: the batch is not stored, and so not acknowledged, but may still arrive.
+     */
     MISSING,
-    /** It is missing, and storage has refused to revoke its epoch. */
+    /**
+     * Like {@link #MISSING}, and storage has refused the revocation that would rule it out.
+     */
     UNREVOKED;
 
     public boolean isFinal() {
@@ -56,8 +62,7 @@ public final class EntryResolver {
   }
 
   /**
-   * A durable state's entry is always valid: its reader checks whether the write was made. Fails
-   * with damage while a suspected loss keeps the entry's place unsettled.
+   * Decides an entry. That of a durable state is always valid, because its reader checks the write itself. Fails as damaged data while the batch is suspected to be lost.
    */
   public CompletionStage<Verdict> decide(UUID writer, LogEntry entry) {
     if (entry.isState()) {
@@ -87,7 +92,9 @@ public final class EntryResolver {
             });
   }
 
-  /** Ends the epoch if it may, and then reads again: a batch that is still missing is void. */
+  /**
+   * Revokes the writer if allowed, and then reads again: a batch that is still missing is void.
+   */
   private CompletionStage<Verdict> decideMissing(UUID writer, LogEntry entry) {
     return hasEnded(writer, entry.persistenceId(), entry.epoch())
         .thenCompose(ended -> ended || !revokes ? completedFuture(ended) : tryRevoke(writer, entry))
@@ -105,7 +112,9 @@ public final class EntryResolver {
         .handle((revoked, failure) -> failure == null);
   }
 
-  /** Whether a claim, a revocation or a {@link LogClosing} has ended the epoch. */
+  /**
+   * Whether the writer has lost the stream: by a takeover, a revocation, or the closing of its log.
+   */
   CompletionStage<Boolean> hasEnded(UUID writer, String id, long epoch) {
     return storage
         .readOwnership(id)

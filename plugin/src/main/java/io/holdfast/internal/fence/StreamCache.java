@@ -15,11 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams that a writer remembers. A stream is pinned, and always kept, while it has an
- * operation in flight, is half deleted, or is <em>in doubt</em>: a failed write may still arrive. A
- * doubt ends when this writer claims the stream, or learns from its inbox that another one has. Of
- * the other streams, the most recently used are kept, up to a limit. A forgotten stream is read
- * again when it is needed. Thread-safe.
+ * A writer's cache of the streams that it uses, with least-recently-used eviction. An evicted stream is read from storage again when it is needed. Thread-safe.
+ *
+ * <p>A stream is pinned, and never evicted, while the cache knows something that storage does not: an operation is in flight, a deletion is incomplete, or the stream is <em>in doubt</em> because a failed write may still arrive. The last case ends when this writer takes the stream anew, or learns that another one has.
  */
 final class StreamCache {
   @GuardedBy("this")

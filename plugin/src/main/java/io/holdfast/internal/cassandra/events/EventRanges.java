@@ -54,8 +54,8 @@ public final class EventRanges {
   private record Reading(
       int index, EventPages pages, List<EventRow> rows, CompletableFuture<Long> deletedTo) {
     Part part() {
-      long gone =
-          Math.max(deletedTo.getNow(0L), pages.foundDeletedTo()); // Pages may meet a deletion, too.
+      // Pages may meet a deletion, too.
+      long gone = Math.max(deletedTo.getNow(0L), pages.foundDeletedTo());
       return new Part(
           rows.stream().filter(row -> row.sequenceNr() > gone).toList(),
           Math.max(gone, pages.readTo()),

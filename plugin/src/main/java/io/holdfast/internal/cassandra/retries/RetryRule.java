@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public enum RetryRule {
   /**
-   * A read, a write with a fixed write time, or a conditional write whose caller recognizes its
-   * effect. A late copy of a write is like a hint, which Cassandra may deliver at any time anyway.
+   * A read, a write with a fixed timestamp, or a conditional write whose caller recognizes its own effect. A late duplicate of such a write is as harmless as one of Cassandra's hinted handoffs.
    */
   REPEATABLE,
 
@@ -53,15 +52,18 @@ public enum RetryRule {
     REFUSED,
 
     /**
-     * A connection has closed, a coordinator drains or is overloaded, or replicas were too slow or
-     * have failed, as they do while their schemas differ.
+     * Transient: a connection has closed, a coordinator is draining or overloaded, or replicas were too slow or have failed, as they do while their schemas differ.
      */
     PASSING,
 
-    /** Cassandra's answer fits a passing failure as well as a read that is too large. */
+    /**
+     * The error may be transient, or may mean that the read is too large.
+     */
     TOO_LARGE,
 
-    /** The request is wrong, has had its time, or was refused on this node. */
+    /**
+     * Permanent: the request is invalid, has timed out, or was refused on this node.
+     */
     LASTING;
 
     static Failure of(@Nullable Throwable error) {

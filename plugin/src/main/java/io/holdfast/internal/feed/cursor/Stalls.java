@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says why one reader does not advance, if the cause lasts for {@code feed.settle-timeout}. A
- * reader with an end fails. Any other reports a problem, tells its {@link WaitListener}, and keeps
- * waiting. There is no timer: the reader calls a cause's method at each try. Not thread-safe.
+ * Reports why one feed reader makes no progress, once the same cause has lasted for {@code feed.settle-timeout}. A finite read then fails. An endless one reports a problem to operators, tells its {@link WaitListener}, and keeps waiting.
+ *
+ * <p>There is no timer: the reader calls the method for a cause each time that it is blocked by it. Not thread-safe.
  */
 public final class Stalls {
   private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
@@ -52,14 +52,18 @@ public final class Stalls {
     inDoubt(stream, "its events in " + name(writer, row.position()));
   }
 
-  /** For a reader, events are in doubt while an unfinished claim may still keep or clear them. */
+  /**
+   * The reader waits for an unfinished takeover of a stream, which may keep or delete these events.
+   */
   public void inDoubt(String stream, String whichEvents) {
     reportIfLasting(
         "stream '%s' has been claimed by another writer, and whether %s are part of its history is not decided. A node that reads the stream completes that claim within a minute, if it can write; try again"
             .formatted(stream, whichEvents));
   }
 
-  /** An entry without events may be skipped only after its writer's epoch is revoked. */
+  /**
+   * The reader waits for missing events, and cannot rule them out by revoking their writer.
+   */
   void unrevoked(UUID writer, LogRow row, int index) {
     reportIfLasting(
         "%s names events of stream '%s' that are not stored, and Cassandra refuses this node's write that would rule them out; check Cassandra's disks and this role's permissions"

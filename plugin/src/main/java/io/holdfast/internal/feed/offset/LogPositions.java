@@ -15,21 +15,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far all logs have been read; {@linkplain io.holdfast.internal.feed.offset the package} has an
- * example. The log of a writer below {@code nextWriter} is finished if it is neither in {@code
- * unread} nor in {@code positions}. The logs from {@code nextWriter} on have not been begun.
+ * How far a feed reader has come in the logs of all writers. This is the main content of an offset. Immutable.
  *
- * @param nextWriter the number of the first writer that is not known
- * @param unread the numbers of the writers of whose logs no row has been used
- * @param positions for each other log, by its writer's number, the position of the first row that
- *     is not completely used; never the first row of the log
- * @param positionInRow the part of one row that has been used; it is the first row of its log that
- *     is not completely used
- * @param streams how far the streams have been read, if they are to be read before the logs; {@code
- *     null} if there are only logs to read
- * @param awaited early entries that the reader has passed while their events were missing. It still
- *     needs these events if they arrive
- * @param decided rows from which the reader has had batches that may be logged again
+ * <p>Writers are numbered, and there may be thousands. To keep offsets short, only partly read logs have a position. A log is unread if its number is in {@code unread}, or is at least {@code nextWriter}. All other logs are finished.
+ * @param nextWriter the number of the first writer that the reader does not know yet
+ * @param unread the numbers of the known logs of which nothing has been delivered
+ * @param positions for each partly read log, by number, the first row that is not completely delivered; never the log's first row
+ * @param positionInRow set if the reader stands in the middle of one of those rows
+ * @param streams how far the reader has come in its scan of the stored streams, if it makes one before it reads the logs; otherwise {@code null}
+ * @param awaited log entries that the reader has passed while their events were missing. It still needs these events if they arrive
+ * @param decided rows whose batches the reader delivered without their writer's acknowledgement. It must skip these batches if they are logged again
  */
 public record LogPositions(
     long nextWriter,
@@ -90,7 +85,9 @@ public record LogPositions(
     return new LogPositions(nextWriter, unread, positions, event, null, awaited, decided);
   }
 
-  /** Whether these positions name the last used event: in a row, or in a stream. */
+  /**
+   * Whether these positions point just after an event, inside a log row or a stream.
+   */
   boolean namesEvent() {
     return positionInRow != null || (streams != null && !streams.equals(StreamPlace.BEGINNING));
   }
@@ -147,7 +144,9 @@ public record LogPositions(
     return before;
   }
 
-  /** The same for decided rows, too, which an earlier build needs after a rollback. */
+  /**
+   * The same for decided rows, too, which an earlier release needs after a rollback.
+   */
   public LogPositions beforeNamedEntries() {
     return awaiting(
             Stream.concat(awaited.stream(), decided.stream().map(DecidedRow::last)).toList())

@@ -27,10 +27,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * The batches that one reader has delivered on its own verdict, because their row was overdue. They
- * may be logged again: by that writer if it wakes, or by a claim. So the reader's offsets name
- * their {@linkplain DecidedRow rows}, until {@link OffsetPruning} finds that the logs tell as much.
- * Not thread-safe.
+ * Keeps one feed reader from delivering a batch twice after a writer has stalled. If a writer does not publish the outcomes of a log row in time, the reader checks the row's batches in their streams, and delivers them. Those batches may later be logged again: by that writer if it wakes, or by the stream's next owner.
+ *
+ * <p>This class remembers them. The reader's offsets list their {@linkplain DecidedRow rows}, too, until {@link OffsetPruning} finds that the logs alone reveal the duplicates. Not thread-safe.
  */
 public final class DecidedRows {
   /** One row. The keys of its maps are the indexes of entries. */
@@ -40,7 +39,9 @@ public final class DecidedRows {
     final NavigableSet<Integer> selected = new TreeSet<>();
     final SortedMap<Integer, Long> batchKeys = new TreeMap<>();
 
-    /** The delivered entries that only the offset shows. Unknown if {@link #isDeleted}. */
+    /**
+     * The delivered entries whose duplicates only the offset reveals. Unknown if {@link #isDeleted}.
+     */
     final Map<Integer, LogEntry> unproved = new TreeMap<>();
 
     boolean isDeleted;
@@ -68,7 +69,9 @@ public final class DecidedRows {
     this.filter = filter;
   }
 
-  /** Reads the rows of the reader's offset. Make no other call meanwhile. */
+  /**
+   * Loads the rows that the reader's offset lists. Make no other call meanwhile.
+   */
   public CompletionStage<Void> read(List<DecidedRow> named) {
     return Stages.oneByOne(
         named,
@@ -78,7 +81,7 @@ public final class DecidedRows {
   }
 
   /**
-   * Adds the rows of a reader that had a part of this one's filter. Make no other call meanwhile.
+   * Adds the rows of a reader with a narrower filter, {@code part}. Make no other call meanwhile.
    */
   public CompletionStage<Void> join(List<DecidedRow> named, Predicate<LogEntry> part) {
     return Stages.oneByOne(named, row -> read(row, part));
@@ -104,8 +107,7 @@ public final class DecidedRows {
   }
 
   /**
-   * Retention deletes only final rows. Their void entries have pointers, and the others need no
-   * proof.
+   * Handles a row that retention has deleted. Only its void entries can be logged again, and a separate record, a pointer, remains for each.
    */
   private CompletionStage<Void> readPointers(DecidedRow named) {
     long position = named.last().position();

@@ -5,17 +5,19 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.writerlog.LogEntry;
 
-/** Decides which entries of the logs a reader wants. */
+/**
+ * Decides which entries of the writer logs one feed reader wants. An entry stands for a batch of events, and has its stream id, types and tags, so the reader can filter before it fetches any event. The other methods describe the filter, so that whole rows can be skipped without being read.
+ */
 public interface EntryFilter {
   /**
-   * Whether the reader wants an entry. Called once for each entry, in the reader's order.
-   *
-   * @param from the entry's first sequence number, or a later one if the reader has used what is
-   *     before it
+   * Whether the reader wants an entry. Called once per entry, in order, so it may keep state.
+   * @param from the entry's first sequence number, or a later one if the reader resumes within the batch
    */
   boolean wants(LogEntry entry, long from);
 
-  /** Whether the reader may want an entry. Changes nothing. */
+  /**
+   * Whether the entry matches the filter. Has no side effects.
+   */
   boolean selects(LogEntry entry);
 
   /** Like {@link #selects}, but false if the reader remembers that it has had the batch. */
@@ -23,7 +25,9 @@ public interface EntryFilter {
     return selects(entry);
   }
 
-  /** The keys of all entries that it may want. */
+  /**
+   * The keys to look up in a log's index, which cover all entries that may match.
+   */
   default SoughtKeys keys() {
     return SoughtKeys.ALL_ROWS;
   }
@@ -33,6 +37,8 @@ public interface EntryFilter {
     return false;
   }
 
-  /** The slices of all entries that it may want. */
+  /**
+   * The range of slices (shares of the streams, by hash) of all entries that may match.
+   */
   FeedFilter.SliceRange slices();
 }

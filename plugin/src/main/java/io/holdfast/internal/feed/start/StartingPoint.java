@@ -128,8 +128,8 @@ public record StartingPoint(
                     ? mustAwait(writer, row, index, verdicts)
                     : completedFuture(
                         !verdict
-                            .isFinal())) // A takeover is running, or revoking has failed. Damage
-        // stops only that stream's readers.
+                            .isFinal())) // A takeover runs, or revoking failed.
+        // Damage stops only the readers of that stream.
         .exceptionallyCompose(
             failure ->
                 DamageException.in(failure).isPresent()

@@ -212,9 +212,11 @@ record InstanceMachine(
         case RESTED ->
             phase = phase instanceof Resting || phase instanceof HandingOver ? new Idle() : phase;
         case REPORT_DUE -> {} // apply() passes it to the schedule.
+        // The shared heartbeat no longer keeps the report fresh, so a new report is due.
         case PULSE_ENDED ->
             reports = reports.mode() == ReportSchedule.Mode.PULSE ? ReportSchedule.FIRST : reports;
         case SUPERSEDED -> end(/* isReplaced= */ false); // Another owner has taken the row.
+        // The remaining signals are results of the step in flight.
         case INSPECTED -> inspected();
         case OUTDATED -> reopen(); // Stored progress, the build or a key has changed.
         case STILL_HANDING_OVER -> {
