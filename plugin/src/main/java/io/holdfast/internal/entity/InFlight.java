@@ -5,11 +5,14 @@ import io.holdfast.eventstore.protocol.StreamReply;
 import java.util.List;
 
 /**
- * The commands for which a stream's actor has a request to the journal in flight: either a group of appends, or one change such as a deletion. The actor reports the request's outcome here, and the implementation replies to each command's sender.
+ * The commands for which a stream's actor has a request to the journal in flight: either a group of
+ * appends, or one change such as a deletion. The actor reports the request's outcome here, and the
+ * implementation replies to each command's sender.
  */
 sealed interface InFlight permits AppendGroup, ChangeInFlight {
   /**
-   * After a failed request, the reply to commands that would have written nothing, such as conflicts.
+   * After a failed request, the reply to commands that would have written nothing, such as
+   * conflicts.
    */
   StreamReply.Unavailable NOT_CONFIRMED =
       new StreamReply.Unavailable(

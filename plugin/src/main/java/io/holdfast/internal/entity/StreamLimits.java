@@ -20,7 +20,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Validates ids, events, queries and snapshots against the configured limits. The caller's node checks names and sizes before it sends events. The stream checks everything, because any actor can send it events directly. Each check returns a problem with the value, the limit and the remedy, or nothing.
+ * Validates ids, events, queries and snapshots against the configured limits. The caller's node
+ * checks names and sizes before it sends events. The stream checks everything, because any actor
+ * can send it events directly. Each check returns a problem with the value, the limit and the
+ * remedy, or nothing.
+ *
  * @param section the path of the section that sets the limits
  * @param maxIdLength the maximum length of stream ids, event ids and types, in characters
  * @param maxEventBytes the maximum size of an event, as {@link EventData#sizeInBytes()} counts
@@ -36,7 +40,8 @@ public record StreamLimits(
     String maxBatchEventsSetting,
     String sizeRemedy) {
   /**
-   * The maximum size of the distinct tags of one batch. It is half of what a batch may take in the writer log; the rest is for the stream id and the types.
+   * The maximum size of the distinct tags of one batch. It is half of what a batch may take in the
+   * writer log; the rest is for the stream id and the types.
    */
   private static final int MAX_TAG_BYTES = BatchSettings.MAX_LOGGED_BYTES / 2;
 
@@ -48,14 +53,10 @@ public record StreamLimits(
 
   private static final int MAX_SNAPSHOT_BYTES = 1 << 20;
 
-  /**
-   * Storage derives a snapshot's write timestamp from its version, which limits the version.
-   */
+  /** Storage derives a snapshot's write timestamp from its version, which limits the version. */
   private static final long MAX_SNAPSHOT_VERSION = 100_000_000_000L;
 
-  /**
-   * The bytes that an item of a query takes in a message, besides its types and tags.
-   */
+  /** The bytes that an item of a query takes in a message, besides its types and tags. */
   private static final int ITEM_OVERHEAD = 20;
 
   /** Checks the number of a transaction's streams, and that none is named twice. */

@@ -23,7 +23,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Creates the exceptions of the event store's public API: from a stream's negative reply, from invalid input, or from a failure of storage. The exception's class tells the caller whether the request was rejected, met a conflict, was unavailable (nothing stored), or has an unknown outcome.
+ * Creates the exceptions of the event store's public API: from a stream's negative reply, from
+ * invalid input, or from a failure of storage. The exception's class tells the caller whether the
+ * request was rejected, met a conflict, was unavailable (nothing stored), or has an unknown
+ * outcome.
  */
 public final class Refusals {
   /** Stands for the stream id in exceptions that concern no single stream. */

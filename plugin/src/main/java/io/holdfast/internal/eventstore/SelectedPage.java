@@ -13,12 +13,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Collects one result of {@code readStream} when storage cannot filter exactly, because an event's type is known only after upcasting. It reads and decodes ever larger pages until it has enough wanted events. For example, the limit is 10, and 3 of the first 10 stored events are wanted. It then reads 80 more, then 640, until it has 10. Use each instance once.
+ * Collects one result of {@code readStream} when storage cannot filter exactly, because an event's
+ * type is known only after upcasting. It reads and decodes ever larger pages until it has enough
+ * wanted events. For example, the limit is 10, and 3 of the first 10 stored events are wanted. It
+ * then reads 80 more, then 640, until it has 10. Use each instance once.
  */
 final class SelectedPage {
-  /**
-   * The size to which pages grow while they contain unwanted events.
-   */
+  /** The size to which pages grow while they contain unwanted events. */
   private static final int MAX_GROWTH = 1_000;
 
   private static final int GROWTH_FACTOR = 8;

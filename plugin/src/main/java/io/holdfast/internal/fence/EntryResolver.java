@@ -10,39 +10,35 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Finds out whether the feed should deliver a batch whose writer logged it, but stopped before it logged the outcome. It compares the log entry with the stream's {@linkplain SettledReads final history}. Thread-safe.
+ * Finds out whether the feed should deliver a batch whose writer logged it, but stopped before it
+ * logged the outcome. It compares the log entry with the stream's {@linkplain SettledReads final
+ * history}. Thread-safe.
  *
  * <p>An entry may be stored before its event, so a missing event proves nothing by itself:
+ *
  * <ol>
- * <li>Writer A's log lists event 5, but the stream ends at 4. A may only be slow.
- * <li>This class revokes A's ownership of the stream (its epoch). A checks for revocations after it has stored an event, so it cannot acknowledge an event that arrives from now on.
- * <li>It reads the stream again. If event 5 is still missing, the entry is void, and readers skip it.
+ *   <li>Writer A's log lists event 5, but the stream ends at 4. A may only be slow.
+ *   <li>This class revokes A's ownership of the stream (its epoch). A checks for revocations after
+ *       it has stored an event, so it cannot acknowledge an event that arrives from now on.
+ *   <li>It reads the stream again. If event 5 is still missing, the entry is void, and readers skip
+ *       it.
  * </ol>
  *
- * <p>If another node has already revoked A, step 2 is skipped. This class sees only the per-stream copy of that revocation, so it relies on {@link FenceStorage#revoke} to notify A first.
+ * <p>If another node has already revoked A, step 2 is skipped. This class sees only the per-stream
+ * copy of that revocation, so it relies on {@link FenceStorage#revoke} to notify A first.
  */
 public final class EntryResolver {
   /** Whether readers deliver an entry's batch, skip it, or must ask again. */
   public enum Verdict {
-    /**
-     * Deliver: the batch is in its stream for good.
-     */
+    /** Deliver: the batch is in its stream for good. */
     VALID,
-    /**
-     * Skip: the batch was not acknowledged through this entry, and never will be.
-     */
+    /** Skip: the batch was not acknowledged through this entry, and never will be. */
     VOID,
-    /**
-     * Ask again: the stream is being taken over, and the batch may have been acknowledged.
-     */
+    /** Ask again: the stream is being taken over, and the batch may have been acknowledged. */
     IN_DOUBT,
-    /**
-     * Ask again: the batch is not stored, and so not acknowledged, but may still arrive.
-     */
+    /** Ask again: the batch is not stored, and so not acknowledged, but may still arrive. */
     MISSING,
-    /**
-     * Like {@link #MISSING}, and storage has refused the revocation that would rule it out.
-     */
+    /** Like {@link #MISSING}, and storage has refused the revocation that would rule it out. */
     UNREVOKED;
 
     public boolean isFinal() {
@@ -62,7 +58,8 @@ public final class EntryResolver {
   }
 
   /**
-   * Decides an entry. That of a durable state is always valid, because its reader checks the write itself. Fails as damaged data while the batch is suspected to be lost.
+   * Decides an entry. That of a durable state is always valid, because its reader checks the write
+   * itself. Fails as damaged data while the batch is suspected to be lost.
    */
   public CompletionStage<Verdict> decide(UUID writer, LogEntry entry) {
     if (entry.isState()) {
@@ -92,9 +89,7 @@ public final class EntryResolver {
             });
   }
 
-  /**
-   * Revokes the writer if allowed, and then reads again: a batch that is still missing is void.
-   */
+  /** Revokes the writer if allowed, and then reads again: a batch that is still missing is void. */
   private CompletionStage<Verdict> decideMissing(UUID writer, LogEntry entry) {
     return hasEnded(writer, entry.persistenceId(), entry.epoch())
         .thenCompose(ended -> ended || !revokes ? completedFuture(ended) : tryRevoke(writer, entry))

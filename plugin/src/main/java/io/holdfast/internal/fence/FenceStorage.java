@@ -19,16 +19,25 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage operations of the fencing protocol, which keeps two writers of a stream apart. Cassandra implements them in production, and a model does in the tests. Thread-safe; no method blocks.
+ * The storage operations of the fencing protocol, which keeps two writers of a stream apart.
+ * Cassandra implements them in production, and a model does in the tests. Thread-safe; no method
+ * blocks.
  *
- * <p>A stream has one owner at a time, and each period of ownership has a number, the <em>epoch</em>. A writer becomes the owner by a <em>claim</em>, which revokes the previous owner and ends with a conditional write. For a stream that is new, or whose owner has shut down gracefully (sealed it), a plain write is enough: a <em>bid</em>.
+ * <p>A stream has one owner at a time, and each period of ownership has a number, the
+ * <em>epoch</em>. A writer becomes the owner by a <em>claim</em>, which revokes the previous owner
+ * and ends with a conditional write. For a stream that is new, or whose owner has shut down
+ * gracefully (sealed it), a plain write is enough: a <em>bid</em>.
  *
- * <p>All reads and writes are at quorum, so everything that one read has returned stays readable. Stages fail with a {@link StorageException}, whose effect says whether the operation may have taken effect, or may still do so.
+ * <p>All reads and writes are at quorum, so everything that one read has returned stays readable.
+ * Stages fail with a {@link StorageException}, whose effect says whether the operation may have
+ * taken effect, or may still do so.
+ *
  * @param <R> an event's row, opaque to the protocol
  */
 public interface FenceStorage<R> extends LogStorage, TailReads {
   /**
-   * Whether a batch of this many rows may be logged in parallel with their write. That is safe only for one row (see {@link LostBatches}), and only if all readers expect it.
+   * Whether a batch of this many rows may be logged in parallel with their write. That is safe only
+   * for one row (see {@link LostBatches}), and only if all readers expect it.
    */
   default boolean logsEarly(long rows) {
     return false;
@@ -40,14 +49,15 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
    */
   CompletionStage<Void> admit(UUID writer);
 
-  /**
-   * Whether the schema version guarantees that all nodes understand bids for sealed streams.
-   */
+  /** Whether the schema version guarantees that all nodes understand bids for sealed streams. */
   boolean hasBids();
 
   /**
-   * Adds a bid to the stream's row, without a condition. All reads that begin after the end of this write return the bid, until the stream is claimed, or has a bid that follows a later seal.
-   * @return whether nodes of older releases may run, which ignore bids. A bid is then not enough: the stream must be claimed before it has events
+   * Adds a bid to the stream's row, without a condition. All reads that begin after the end of this
+   * write return the bid, until the stream is claimed, or has a bid that follows a later seal.
+   *
+   * @return whether nodes of older releases may run, which ignore bids. A bid is then not enough:
+   *     the stream must be claimed before it has events
    */
   CompletionStage<Boolean> announce(String persistenceId, Bid bid);
 
@@ -103,7 +113,9 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
       String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch);
 
   /**
-   * Records that a transaction relies on the stream's version without appending to it, if the stream still has the expected epoch. From then on, {@link #takeOwnership} fails for anybody who read the row earlier.
+   * Records that a transaction relies on the stream's version without appending to it, if the
+   * stream still has the expected epoch. From then on, {@link #takeOwnership} fails for anybody who
+   * read the row earlier.
    */
   CompletionStage<RowUpdate> recordCheck(
       String persistenceId, UUID transaction, long expectedEpoch);
@@ -230,7 +242,8 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
       String persistenceId, long afterSequenceNr, long toSequenceNr, long epoch);
 
   /**
-   * Tells this node's journal that a reader is waiting for an unfinished takeover. Makes no request.
+   * Tells this node's journal that a reader is waiting for an unfinished takeover. Makes no
+   * request.
    */
   default void reportUnsettled(String persistenceId, long epoch) {}
 
@@ -243,9 +256,7 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
     return CompletableFuture.completedFuture(0L);
   }
 
-  /**
-   * Records a successful write or takeover, so that the node can later notice if it was lost.
-   */
+  /** Records a successful write or takeover, so that the node can later notice if it was lost. */
   default void reportStored(
       String persistenceId, long epoch, long sequenceNr, @Nullable UUID transaction) {}
 }

@@ -15,9 +15,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A writer's cache of the streams that it uses, with least-recently-used eviction. An evicted stream is read from storage again when it is needed. Thread-safe.
+ * A writer's cache of the streams that it uses, with least-recently-used eviction. An evicted
+ * stream is read from storage again when it is needed. Thread-safe.
  *
- * <p>A stream is pinned, and never evicted, while the cache knows something that storage does not: an operation is in flight, a deletion is incomplete, or the stream is <em>in doubt</em> because a failed write may still arrive. The last case ends when this writer takes the stream anew, or learns that another one has.
+ * <p>A stream is pinned, and never evicted, while the cache knows something that storage does not:
+ * an operation is in flight, a deletion is incomplete, or the stream is <em>in doubt</em> because a
+ * failed write may still arrive. The last case ends when this writer takes the stream anew, or
+ * learns that another one has.
  */
 final class StreamCache {
   @GuardedBy("this")

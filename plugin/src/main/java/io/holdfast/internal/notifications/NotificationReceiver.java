@@ -13,7 +13,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 
 /**
- * Starts the actor that learns when a writer's log has grown, on any node of the cluster including this one. The feed's readers can then read new events at once, instead of at their next poll. Notifications may be lost, which only adds latency.
+ * Starts the actor that learns when a writer's log has grown, on any node of the cluster including
+ * this one. The feed's readers can then read new events at once, instead of at their next poll.
+ * Notifications may be lost, which only adds latency.
  */
 public final class NotificationReceiver {
   private NotificationReceiver() {}

@@ -24,11 +24,17 @@ import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /**
- * Tells the nodes that read the feed that this node's writer log has grown, so that they need not wait for their next poll. A notification (the message {@link LogHint}) may be lost without harm. The receivers are registered with Pekko's receptionist.
+ * Tells the nodes that read the feed that this node's writer log has grown, so that they need not
+ * wait for their next poll. A notification (the message {@link LogHint}) may be lost without harm.
+ * The receivers are registered with Pekko's receptionist.
  *
- * <p>A reader can use a row only when it is final: it has no entries, or a later row says which of them were acknowledged. So row 7 with new batches causes no notification, but row 8 with their outcomes does.
+ * <p>A reader can use a row only when it is final: it has no entries, or a later row says which of
+ * them were acknowledged. So row 7 with new batches causes no notification, but row 8 with their
+ * outcomes does.
  *
- * <p>Each notification may cause a read, so they are spaced by 5 ms per receiver: about 200 messages per second with up to 20 nodes. With 4 receivers, a row at 0 ms is announced at once, and rows at 3 and 9 ms share a notification at 20 ms.
+ * <p>Each notification may cause a read, so they are spaced by 5 ms per receiver: about 200
+ * messages per second with up to 20 nodes. With 4 receivers, a row at 0 ms is announced at once,
+ * and rows at 3 and 9 ms share a notification at 20 ms.
  */
 public final class NotificationSender extends AbstractBehavior<NotificationSender.Message> {
   private static final Duration PAUSE_FOR_EACH_RECEIVER = Duration.ofMillis(5);
@@ -56,9 +62,7 @@ public final class NotificationSender extends AbstractBehavior<NotificationSende
   private final IntConsumer onReceivers;
   private Set<ActorRef<LogHint>> receivers = Set.of();
 
-  /**
-   * The last row that needed a notification, by writer. A journal may replace its writer.
-   */
+  /** The last row that needed a notification, by writer. A journal may replace its writer. */
   private final Map<UUID, Stored> latest = new HashMap<>();
 
   /** Those of them that the receivers have not been told. */

@@ -19,7 +19,10 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Pekko Streams source over a resource that is read in pages. It requests a page only when the previous one is used up, so a slow consumer holds just one page in memory. Pekko's {@code unfoldResourceAsync} is not suitable: it runs separately from its consumer, with a buffer of many pages between them.
+ * A Pekko Streams source over a resource that is read in pages. It requests a page only when the
+ * previous one is used up, so a slow consumer holds just one page in memory. Pekko's {@code
+ * unfoldResourceAsync} is not suitable: it runs separately from its consumer, with a buffer of many
+ * pages between them.
  */
 final class PageSource<P, T> extends GraphStage<SourceShape<List<T>>> {
   private final Outlet<List<T>> out = Outlet.create("PageSource.out");

@@ -19,7 +19,9 @@ import org.apache.pekko.persistence.query.Offset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event as it is stored in the table {@code events}. The event store and persistent actors share that table, and {@link Content} has a form for each. Immutable.
+ * One event as it is stored in the table {@code events}. The event store and persistent actors
+ * share that table, and {@link Content} has a form for each. Immutable.
+ *
  * @param sequenceNr the event's place in the stream, from 1
  * @param timestampMillis when the event was recorded, in milliseconds since 1970
  * @param writerUuid the persistent actor's incarnation; may be empty
@@ -68,9 +70,7 @@ public record EventRow(
         : ((ActorEvent) content).event().bytes().size();
   }
 
-  /**
-   * An upper bound for the size of a batch's rows, with which readers reserve memory.
-   */
+  /** An upper bound for the size of a batch's rows, with which readers reserve memory. */
   public static SizeBound sizesOf(Batch<EventRow> batch) {
     int largest = 0;
     for (EventRow row : batch.rows()) {
@@ -101,7 +101,8 @@ public record EventRow(
   }
 
   /**
-   * Passes on the result of deserializing this event. A failure becomes a {@link SerializationException} that names the event.
+   * Passes on the result of deserializing this event. A failure becomes a {@link
+   * SerializationException} that names the event.
    */
   public <T> CompletableFuture<T> named(CompletableFuture<T> read) {
     return named(read, null);

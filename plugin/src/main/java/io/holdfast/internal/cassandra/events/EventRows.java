@@ -22,9 +22,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between an {@link EventRow} and the columns of the table {@code events}, and verifies a row when it is read. Columns that do not apply are left unset, which costs nothing.
+ * Converts between an {@link EventRow} and the columns of the table {@code events}, and verifies a
+ * row when it is read. Columns that do not apply are left unset, which costs nothing.
  *
- * <p>Each row's header lists the columns that were written, and has their checksums. A row that lacks a listed column is incomplete, and reading it fails. A row whose header lists no columns is a <em>filler</em>, which only takes up the sequence number of a rejected event.
+ * <p>Each row's header lists the columns that were written, and has their checksums. A row that
+ * lacks a listed column is incomplete, and reading it fails. A row whose header lists no columns is
+ * a <em>filler</em>, which only takes up the sequence number of a rejected event.
  */
 @SuppressWarnings("CheckReturnValue") // the driver's builders change in place
 public final class EventRows {

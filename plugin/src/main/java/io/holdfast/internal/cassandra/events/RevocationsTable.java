@@ -23,9 +23,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The CQL for the table {@code revocations}, through which a writer learns that it is losing a stream. Before writer B takes a stream from A, it puts a revocation into A's partition, its <em>inbox</em>. A reads its inbox before it acknowledges a write, and almost always finds it empty.
+ * The CQL for the table {@code revocations}, through which a writer learns that it is losing a
+ * stream. Before writer B takes a stream from A, it puts a revocation into A's partition, its
+ * <em>inbox</em>. A reads its inbox before it acknowledges a write, and almost always finds it
+ * empty.
  *
- * <p>Readers also need to know whether a stream is being taken over. But nobody empties a dead writer's inbox, which may get a row for each of its streams. So each revocation is copied to a small partition for that writer and stream, which readers use instead.
+ * <p>Readers also need to know whether a stream is being taken over. But nobody empties a dead
+ * writer's inbox, which may get a row for each of its streams. So each revocation is copied to a
+ * small partition for that writer and stream, which readers use instead.
  */
 public final class RevocationsTable {
   public static final TableDefinition DEFINITION =
@@ -74,9 +79,7 @@ public final class RevocationsTable {
         stream -> insert(inboxOf(owner, stream.getKey()), Map.ofEntries(stream)));
   }
 
-  /**
-   * The statement for a revocation without streams, which stops the writer altogether.
-   */
+  /** The statement for a revocation without streams, which stops the writer altogether. */
   public static SimpleStatement notice(CassandraSettings settings, UUID writer) {
     return INSERT
         .with(settings)

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 public enum RetryRule {
   /**
-   * A read, a write with a fixed timestamp, or a conditional write whose caller recognizes its own effect. A late duplicate of such a write is as harmless as one of Cassandra's hinted handoffs.
+   * A read, a write with a fixed timestamp, or a conditional write whose caller recognizes its own
+   * effect. A late duplicate of such a write is as harmless as one of Cassandra's hinted handoffs.
    */
   REPEATABLE,
 
@@ -52,18 +53,15 @@ public enum RetryRule {
     REFUSED,
 
     /**
-     * Transient: a connection has closed, a coordinator is draining or overloaded, or replicas were too slow or have failed, as they do while their schemas differ.
+     * Transient: a connection has closed, a coordinator is draining or overloaded, or replicas were
+     * too slow or have failed, as they do while their schemas differ.
      */
     PASSING,
 
-    /**
-     * The error may be transient, or may mean that the read is too large.
-     */
+    /** The error may be transient, or may mean that the read is too large. */
     TOO_LARGE,
 
-    /**
-     * Permanent: the request is invalid, has timed out, or was refused on this node.
-     */
+    /** Permanent: the request is invalid, has timed out, or was refused on this node. */
     LASTING;
 
     static Failure of(@Nullable Throwable error) {

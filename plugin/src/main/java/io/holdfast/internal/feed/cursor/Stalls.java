@@ -20,9 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports why one feed reader makes no progress, once the same cause has lasted for {@code feed.settle-timeout}. A finite read then fails. An endless one reports a problem to operators, tells its {@link WaitListener}, and keeps waiting.
+ * Reports why one feed reader makes no progress, once the same cause has lasted for {@code
+ * feed.settle-timeout}. A finite read then fails. An endless one reports a problem to operators,
+ * tells its {@link WaitListener}, and keeps waiting.
  *
- * <p>There is no timer: the reader calls the method for a cause each time that it is blocked by it. Not thread-safe.
+ * <p>There is no timer: the reader calls the method for a cause each time that it is blocked by it.
+ * Not thread-safe.
  */
 public final class Stalls {
   private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
@@ -61,9 +64,7 @@ public final class Stalls {
             .formatted(stream, whichEvents));
   }
 
-  /**
-   * The reader waits for missing events, and cannot rule them out by revoking their writer.
-   */
+  /** The reader waits for missing events, and cannot rule them out by revoking their writer. */
   void unrevoked(UUID writer, LogRow row, int index) {
     reportIfLasting(
         "%s names events of stream '%s' that are not stored, and Cassandra refuses this node's write that would rule them out; check Cassandra's disks and this role's permissions"

@@ -10,9 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cached last rows of one writer's log. Feed readers that keep up with the log are served from here, without a read. {@link LogCache} guards it with its lock.
+ * The cached last rows of one writer's log. Feed readers that keep up with the log are served from
+ * here, without a read. {@link LogCache} guards it with its lock.
  *
- * <p>With rows 40–42, the end is 43. A reader at 41 gets two rows. A reader at 43 gets an empty list and waits, unless {@link #hasMore}. A reader at 39 or 44 must read from storage.
+ * <p>With rows 40–42, the end is 43. A reader at 41 gets two rows. A reader at 43 gets an empty
+ * list and waits, unless {@link #hasMore}. A reader at 39 or 44 must read from storage.
  */
 final class CachedLogTail {
   private static final int MAX_ROWS = 1_000;
@@ -23,9 +25,7 @@ final class CachedLogTail {
   private long end;
   private boolean hasMore;
 
-  /**
-   * A row that this node has stored before its predecessor; kept until that one arrives.
-   */
+  /** A row that this node has stored before its predecessor; kept until that one arrives. */
   private @Nullable LogRow ahead;
 
   /** The read in flight, if any. It began at {@code readFrom}, which was the end at that time. */

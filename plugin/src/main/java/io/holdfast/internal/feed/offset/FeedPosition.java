@@ -25,16 +25,22 @@ import org.apache.pekko.persistence.query.TimestampOffset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The implementation of {@link FeedOffset}, a reader's place in the feed of all events. It also parses and formats the offset's string. Immutable.
+ * The implementation of {@link FeedOffset}, a reader's place in the feed of all events. It also
+ * parses and formats the offset's string. Immutable.
  *
  * <p>An offset has one of three forms:
+ *
  * <ul>
- * <li>Usually it has {@code logPositions}: how far the reader has come in each writer's log.
- * <li>A merged offset combines those of several readers, one for each range of slices (shares of the streams).
- * <li>{@link #NOW}, {@link #STREAMS_FIRST} and a time are unresolved. The feed turns them into positions when a reader starts.
+ *   <li>Usually it has {@code logPositions}: how far the reader has come in each writer's log.
+ *   <li>A merged offset combines those of several readers, one for each range of slices (shares of
+ *       the streams).
+ *   <li>{@link #NOW}, {@link #STREAMS_FIRST} and a time are unresolved. The feed turns them into
+ *       positions when a reader starts.
  * </ul>
  *
- * <p>Positions are said to name an event if they point just after it, inside a log row or a stream. If an upcaster splits that event into <em>parts</em>, the offset can also count the parts that were delivered. The methods for a single log serve the stores in memory.
+ * <p>Positions are said to name an event if they point just after it, inside a log row or a stream.
+ * If an upcaster splits that event into <em>parts</em>, the offset can also count the parts that
+ * were delivered. The methods for a single log serve the stores in memory.
  */
 public final class FeedPosition extends FeedOffset {
   private static final int BETWEEN_EVENTS = 0;
@@ -51,22 +57,19 @@ public final class FeedPosition extends FeedOffset {
   private static final String PARTS_TEXT = "@p";
   private static final Pattern PARTS = Pattern.compile("(.*)" + PARTS_TEXT + "([1-9][0-9]*)");
 
-  /**
-   * The store's id. Offsets that fit any store, and those of earlier releases, have none.
-   */
+  /** The store's id. Offsets that fit any store, and those of earlier releases, have none. */
   private final @Nullable String store;
 
   private final @Nullable LogPositions logPositions;
   private final @Nullable Instant since;
   private final boolean isStreamsFirst;
 
-  /**
-   * How many parts of the named event were delivered; 0 if the offset is between events.
-   */
+  /** How many parts of the named event were delivered; 0 if the offset is between events. */
   private final int usedEventParts;
 
   /**
-   * After a whole row, {@code logPositions} name no event, but {@link #afterPart} needs one. So this names the last event of that row. It is neither compared nor stored.
+   * After a whole row, {@code logPositions} name no event, but {@link #afterPart} needs one. So
+   * this names the last event of that row. It is neither compared nor stored.
    */
   private final @Nullable LogPositions lastEvent;
 
@@ -156,9 +159,7 @@ public final class FeedPosition extends FeedOffset {
     return afterPart(streamId, part, /* isLast= */ false);
   }
 
-  /**
-   * The same. With {@code isLast}, the offset keeps the flag of {@link #asLastMatch}.
-   */
+  /** The same. With {@code isLast}, the offset keeps the flag of {@link #asLastMatch}. */
   public FeedPosition afterPart(String streamId, int part, boolean isLast) {
     if (merged != null) {
       return merged.with(streamId, merged.ofStream(streamId).afterPart(streamId, part, isLast));
@@ -174,7 +175,8 @@ public final class FeedPosition extends FeedOffset {
   }
 
   /**
-   * The same position, flagged to say that the rest of its log row lacks the reader's only tag. It then stays valid after retention has deleted that row.
+   * The same position, flagged to say that the rest of its log row lacks the reader's only tag. It
+   * then stays valid after retention has deleted that row.
    */
   public FeedPosition asLastMatch() {
     if (lastEvent != null) {
@@ -187,7 +189,8 @@ public final class FeedPosition extends FeedOffset {
   }
 
   /**
-   * The same position without its list of events that are still missing, which a reader would then skip.
+   * The same position without its list of events that are still missing, which a reader would then
+   * skip.
    */
   public FeedPosition withoutAwaited() {
     if (merged != null) {
@@ -227,6 +230,7 @@ public final class FeedPosition extends FeedOffset {
 
   /**
    * How many parts of an event to skip, for a reader that has started at this position.
+   *
    * @param after the offset with which the event comes from the feed
    */
   public int usedParts(String streamId, FeedOffset after) {

@@ -15,16 +15,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a feed reader has come in the logs of all writers. This is the main content of an offset. Immutable.
+ * How far a feed reader has come in the logs of all writers. This is the main content of an offset.
+ * Immutable.
  *
- * <p>Writers are numbered, and there may be thousands. To keep offsets short, only partly read logs have a position. A log is unread if its number is in {@code unread}, or is at least {@code nextWriter}. All other logs are finished.
+ * <p>Writers are numbered, and there may be thousands. To keep offsets short, only partly read logs
+ * have a position. A log is unread if its number is in {@code unread}, or is at least {@code
+ * nextWriter}. All other logs are finished.
+ *
  * @param nextWriter the number of the first writer that the reader does not know yet
  * @param unread the numbers of the known logs of which nothing has been delivered
- * @param positions for each partly read log, by number, the first row that is not completely delivered; never the log's first row
+ * @param positions for each partly read log, by number, the first row that is not completely
+ *     delivered; never the log's first row
  * @param positionInRow set if the reader stands in the middle of one of those rows
- * @param streams how far the reader has come in its scan of the stored streams, if it makes one before it reads the logs; otherwise {@code null}
- * @param awaited log entries that the reader has passed while their events were missing. It still needs these events if they arrive
- * @param decided rows whose batches the reader delivered without their writer's acknowledgement. It must skip these batches if they are logged again
+ * @param streams how far the reader has come in its scan of the stored streams, if it makes one
+ *     before it reads the logs; otherwise {@code null}
+ * @param awaited log entries that the reader has passed while their events were missing. It still
+ *     needs these events if they arrive
+ * @param decided rows whose batches the reader delivered without their writer's acknowledgement. It
+ *     must skip these batches if they are logged again
  */
 public record LogPositions(
     long nextWriter,
@@ -85,9 +93,7 @@ public record LogPositions(
     return new LogPositions(nextWriter, unread, positions, event, null, awaited, decided);
   }
 
-  /**
-   * Whether these positions point just after an event, inside a log row or a stream.
-   */
+  /** Whether these positions point just after an event, inside a log row or a stream. */
   boolean namesEvent() {
     return positionInRow != null || (streams != null && !streams.equals(StreamPlace.BEGINNING));
   }
@@ -144,9 +150,7 @@ public record LogPositions(
     return before;
   }
 
-  /**
-   * The same for decided rows, too, which an earlier release needs after a rollback.
-   */
+  /** The same for decided rows, too, which an earlier release needs after a rollback. */
   public LogPositions beforeNamedEntries() {
     return awaiting(
             Stream.concat(awaited.stream(), decided.stream().map(DecidedRow::last)).toList())

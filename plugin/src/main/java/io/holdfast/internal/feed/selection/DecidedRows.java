@@ -27,9 +27,13 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Keeps one feed reader from delivering a batch twice after a writer has stalled. If a writer does not publish the outcomes of a log row in time, the reader checks the row's batches in their streams, and delivers them. Those batches may later be logged again: by that writer if it wakes, or by the stream's next owner.
+ * Keeps one feed reader from delivering a batch twice after a writer has stalled. If a writer does
+ * not publish the outcomes of a log row in time, the reader checks the row's batches in their
+ * streams, and delivers them. Those batches may later be logged again: by that writer if it wakes,
+ * or by the stream's next owner.
  *
- * <p>This class remembers them. The reader's offsets list their {@linkplain DecidedRow rows}, too, until {@link OffsetPruning} finds that the logs alone reveal the duplicates. Not thread-safe.
+ * <p>This class remembers them. The reader's offsets list their {@linkplain DecidedRow rows}, too,
+ * until {@link OffsetPruning} finds that the logs alone reveal the duplicates. Not thread-safe.
  */
 public final class DecidedRows {
   /** One row. The keys of its maps are the indexes of entries. */
@@ -40,7 +44,8 @@ public final class DecidedRows {
     final SortedMap<Integer, Long> batchKeys = new TreeMap<>();
 
     /**
-     * The delivered entries whose duplicates only the offset reveals. Unknown if {@link #isDeleted}.
+     * The delivered entries whose duplicates only the offset reveals. Unknown if {@link
+     * #isDeleted}.
      */
     final Map<Integer, LogEntry> unproved = new TreeMap<>();
 
@@ -69,9 +74,7 @@ public final class DecidedRows {
     this.filter = filter;
   }
 
-  /**
-   * Loads the rows that the reader's offset lists. Make no other call meanwhile.
-   */
+  /** Loads the rows that the reader's offset lists. Make no other call meanwhile. */
   public CompletionStage<Void> read(List<DecidedRow> named) {
     return Stages.oneByOne(
         named,
@@ -107,7 +110,8 @@ public final class DecidedRows {
   }
 
   /**
-   * Handles a row that retention has deleted. Only its void entries can be logged again, and a separate record, a pointer, remains for each.
+   * Handles a row that retention has deleted. Only its void entries can be logged again, and a
+   * separate record, a pointer, remains for each.
    */
   private CompletionStage<Void> readPointers(DecidedRow named) {
     long position = named.last().position();

@@ -126,9 +126,7 @@ public record StartingPoint(
             verdict ->
                 verdict == Verdict.MISSING
                     ? mustAwait(writer, row, index, verdicts)
-                    : completedFuture(
-                        !verdict
-                            .isFinal())) // A takeover runs, or revoking failed.
+                    : completedFuture(!verdict.isFinal())) // A takeover runs, or revoking failed.
         // Damage stops only the readers of that stream.
         .exceptionallyCompose(
             failure ->

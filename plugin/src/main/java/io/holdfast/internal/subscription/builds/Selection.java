@@ -32,16 +32,24 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Decides which events a subscription handles, skips or defers, so that rolling the application back loses no events. A <em>build</em> is one version of the application. Without a rollback, only the running build's filter counts. Thread-safe.
+ * Decides which events a subscription handles, skips or defers, so that rolling the application
+ * back loses no events. A <em>build</em> is one version of the application. Without a rollback,
+ * only the running build's filter counts. Thread-safe.
+ *
  * <ol>
- * <li>Build B selects orders and invoices. It is rolled back to A, which selects only orders. B is now awaited: the {@link BuildHistory} expects it to come back.
- * <li>If A skipped an invoice, B would never get it. So A reads with the {@link #widest} filter.
- * <li>{@link #sort} lets orders through, and defers events that only B selects or can decode. They are stored (parked) until B is back, or an operator accepts the rollback.
+ *   <li>Build B selects orders and invoices. It is rolled back to A, which selects only orders. B
+ *       is now awaited: the {@link BuildHistory} expects it to come back.
+ *   <li>If A skipped an invoice, B would never get it. So A reads with the {@link #widest} filter.
+ *   <li>{@link #sort} lets orders through, and defers events that only B selects or can decode.
+ *       They are stored (parked) until B is back, or an operator accepts the rollback.
  * </ol>
  *
- * <p>A decoded event does not show why it was selected, so an unclear one is read again with each filter. An upcaster may split a stored event into <em>parts</em>, of which a filter may select only some.
+ * <p>A decoded event does not show why it was selected, so an unclear one is read again with each
+ * filter. An upcaster may split a stored event into <em>parts</em>, of which a filter may select
+ * only some.
  *
- * <p>Retries and replays also read their events here, and {@link #forHandler} drops payloads of classes that the handler does not take.
+ * <p>Retries and replays also read their events here, and {@link #forHandler} drops payloads of
+ * classes that the handler does not take.
  */
 public final class Selection {
   /** The result of reading one event with one filter. */
@@ -158,9 +166,7 @@ public final class Selection {
     return buildIds.equals(other.buildIds);
   }
 
-  /**
-   * Like {@link #defers}, but caches the answer for a parked event that is checked repeatedly.
-   */
+  /** Like {@link #defers}, but caches the answer for a parked event that is checked repeatedly. */
   public CompletionStage<Boolean> hasDeferred(ParkedEvent row) {
     if (deferredRows.contains(row.generation())) {
       return completedFuture(true);
