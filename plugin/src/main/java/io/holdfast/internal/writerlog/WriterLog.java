@@ -133,8 +133,7 @@ public final class WriterLog {
   @GuardedBy("this")
   private boolean abandoned;
 
-  private final Runnable send =
-      this::sendNextRow; // One object, so that deferrals are deduplicated.
+  private final Runnable send = this::sendNextRow; // One object, to deduplicate deferrals.
 
   /**
    * @param maxOpenRows the most rows that are in flight, or wait for the outcome of their batches,

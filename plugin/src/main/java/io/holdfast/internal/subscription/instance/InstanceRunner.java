@@ -65,8 +65,7 @@ public final class InstanceRunner implements InstanceControl {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   private volatile InstanceState state;
-  private Optional<String> warning =
-      Optional.empty(); // Stored in reports, for the command-line tool.
+  private Optional<String> warning = Optional.empty(); // Stored in reports, for operators.
   private @Nullable FeedRun feed;
   private boolean isClosed;
   private volatile @Nullable UUID pulseInRow; // The pulse that the instance's row may name.
