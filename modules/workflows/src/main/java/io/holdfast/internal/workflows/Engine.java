@@ -54,7 +54,7 @@ public final class Engine {
   /**
    * Connects the parts.
    *
-   * @param worked runs after each attempt to deliver a message
+   * @param onCallEnded runs after each attempt to deliver a message
    * @throws IllegalArgumentException if a command of the manager could not be sent
    */
   public Engine(
@@ -64,7 +64,7 @@ public final class Engine {
       TimingWheel wheel,
       InstantSource clock,
       Host host,
-      Runnable worked) {
+      Runnable onCallEnded) {
     EventStore store = routing.processes().store();
 
     this.routing = routing;
@@ -77,7 +77,7 @@ public final class Engine {
     Discards discards = new Discards(host, start, log, wheel, this::entryFor);
     this.copies = new InputCopies(routing, host.executor());
     WaitingInputs waiting = new WaitingInputs(routing, processes, copies, new VirtualTime(clock));
-    this.outbox = new Outbox(processes, delivery, start, discards, waiting, host, worked);
+    this.outbox = new Outbox(processes, delivery, start, discards, waiting, host, onCallEnded);
     this.failed = new FailedMessages(definition);
     this.queues =
         new ProcessQueues(failed, processes.messages, outbox, start, clock, host.executor());

@@ -32,13 +32,13 @@ public final class RunningManager {
   private final Definition<?, ?> definition;
   private final NodeHost host;
   private final Engine engine;
-  private final Runnable worked;
+  private final Runnable onCallEnded;
   private volatile @Nullable DurableSubscription subscription;
 
   /**
    * Starts nothing yet.
    *
-   * @param worked runs after each call that may have caused more work
+   * @param onCallEnded runs after each call that may have caused more work
    * @throws IllegalArgumentException if a command of the manager could not be sent
    */
   public RunningManager(
@@ -47,15 +47,15 @@ public final class RunningManager {
       Definition<?, ?> definition,
       Targets targets,
       InstantSource clock,
-      Runnable worked) {
+      Runnable onCallEnded) {
     Routing routing = new Routing(definition, store);
     this.system = system;
     this.definition = definition;
-    this.worked = worked;
+    this.onCallEnded = onCallEnded;
     this.host = new NodeHost(system, store, definition.name());
     TimingWheel wheel =
         new TimingWheel(definition.storedName(), routing.processes().store(), clock, this::grown);
-    this.engine = new Engine(definition, routing, targets, wheel, clock, host, worked);
+    this.engine = new Engine(definition, routing, targets, wheel, clock, host, onCallEnded);
     this.deadlines = new DeadlineThread(system, definition.storedName(), wheel, engine, host);
     this.inspection = new Inspection(definition.storedName(), engine, deadlines.wheel);
   }
@@ -87,7 +87,7 @@ public final class RunningManager {
                     dispatch
                         .handle(events)
                         .thenRun(() -> positions.passed(events))
-                        .whenComplete((done, failure) -> worked.run()));
+                        .whenComplete((done, failure) -> onCallEnded.run()));
     subscription = started;
     host.subscription.complete(started);
     deadlines.start();

@@ -60,7 +60,7 @@ public final class Outbox {
   private final WaitingInputs waiting;
   private final VirtualTime times;
   private final Host host;
-  private final Runnable worked;
+  private final Runnable onCallEnded;
   private final Lanes calls;
   private final SharedTurns callsByStream;
   private final Lanes byStream;
@@ -83,7 +83,7 @@ public final class Outbox {
       Discards discards,
       WaitingInputs waiting,
       Host host,
-      Runnable worked) {
+      Runnable onCallEnded) {
     this.processes = processes;
     this.delivery = delivery;
     this.start = start;
@@ -91,7 +91,7 @@ public final class Outbox {
     this.waiting = waiting;
     this.times = waiting.times();
     this.host = host;
-    this.worked = worked;
+    this.onCallEnded = onCallEnded;
     this.calls = new Lanes(MAX_CALLS, host.executor());
     this.callsByStream = new SharedTurns(calls);
     this.byStream = new Lanes(MAX_SENDS_TO_TARGET, host.executor());
@@ -136,7 +136,7 @@ public final class Outbox {
                             : deliver(open.command(), () -> true)));
   }
 
-  private static CompletionStage<Boolean> unlessOver(
+  private static CompletionStage<Boolean> unlessCancelled(
       BooleanSupplier goesOn, Supplier<CompletionStage<Boolean>> work) {
     return goesOn.getAsBoolean() ? work.get() : completedFuture(false);
   }
@@ -181,10 +181,10 @@ public final class Outbox {
   private CompletionStage<Boolean> answerDiscarded(Open open) {
     return discards
         .addEntriesBehind(open.command(), open.memo())
-        .thenCompose(added -> times.measure(open.command(), it -> answerAsMeant(it, open.memo())));
+        .thenCompose(added -> times.measure(open.command(), it -> applyDiscard(it, open.memo())));
   }
 
-  private CompletionStage<Boolean> answerAsMeant(StoredMessage command, long memo) {
+  private CompletionStage<Boolean> applyDiscard(StoredMessage command, long memo) {
     if (command.isWaitingInput()) {
       return waiting.giveUp(command, "an operator has discarded it");
     }
@@ -222,7 +222,7 @@ public final class Outbox {
       return message.withheld(() -> answering(message, processes::take));
     }
     Supplier<CompletionStage<Boolean>> send =
-        () -> unlessOver(goesOn, () -> times.measure(message, delivery::send));
+        () -> unlessCancelled(goesOn, () -> times.measure(message, delivery::send));
     return message.withheld(
         () -> {
           String target = delivery.targets().streamOf(message);
@@ -236,6 +236,6 @@ public final class Outbox {
   }
 
   private CompletionStage<Boolean> counted(CompletionStage<Boolean> write) {
-    return write.whenComplete((done, failure) -> worked.run());
+    return write.whenComplete((done, failure) -> onCallEnded.run());
   }
 }
