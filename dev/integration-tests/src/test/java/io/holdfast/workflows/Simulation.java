@@ -146,10 +146,6 @@ final class Simulation {
   private final Set<String> failedTrips = new HashSet<>();
   private final Map<String, Long> begunAt = new TreeMap<>();
   private final Map<String, Long> delays = new HashMap<>();
-
-  /** By trip, the time since its begin in which a call of the store was in flight. */
-  private final Map<String, Long> millisInCalls = new HashMap<>();
-
   private final Map<String, List<Long>> pingTimes = new HashMap<>();
   private final Set<String> deleted = new HashSet<>();
   private final List<String> violations = new ArrayList<>();
@@ -253,7 +249,7 @@ final class Simulation {
       await(
           Doors.on(store, command -> {}).handle("lockable", new Doors.Lock(random.nextBoolean())));
     } else if (choice < 7) {
-      passTime(span());
+      clock.advance(Duration.ofMillis(span()));
     } else if (choice < 8 && hasSkew) {
       node.skewMillis = random.nextBoolean() ? 0 : span() * (random.nextBoolean() ? 1 : -1);
       maxSkewMillis = Math.max(maxSkewMillis, node.skewMillis);
@@ -263,13 +259,6 @@ final class Simulation {
       firing.remove(random.nextInt(firing.size())).run();
     } else if (!node.isBusy) {
       node.step();
-    }
-  }
-
-  private void passTime(long millis) {
-    clock.advance(Duration.ofMillis(millis));
-    if (frozen > 0) {
-      begunAt.keySet().forEach(trip -> millisInCalls.merge(trip, millis, Long::sum));
     }
   }
 
@@ -598,13 +587,26 @@ final class Simulation {
     if (steps.contains(new Noted("tick"))) {
       violations.add("trip %s has ticked before the end of its chain".formatted(trip));
     }
-    long latestEnd = begun + MINUTE + millisInCalls.getOrDefault(trip, 0L);
+    long latestEnd = begun + MINUTE + sendingMillis(trip);
     if (before > pingsOf(trip).stream().filter(at -> at < latestEnd).count()
         || before < Math.min(waitingEarly, early)) {
       violations.add(
           "trip %s of %s has %s of the pings %s before the end of its chain"
               .formatted(trip, begun, before, pingsOf(trip)));
     }
+  }
+
+  /** How long the calls took that have stored a trip's answers. A frozen call is a slow one. */
+  private long sendingMillis(String trip) {
+    return feed.stream()
+        .filter(event -> event.streamId().equals("Trip.process|" + trip))
+        .filter(event -> event.payload() instanceof ProcessCommandAnswered)
+        .mapToLong(
+            answer ->
+                answer.metadata().entries().get("deliveryMillis") instanceof Number began
+                    ? answer.timestamp() - began.longValue()
+                    : 0)
+        .sum();
   }
 
   /** They are in the process's queue, whose order {@link #checkOrder} checks. */
