@@ -140,6 +140,11 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
     super.postStop();
   }
 
+  /**
+   * Handles the messages that are not part of Pekko's protocol. In this order, they are: a request
+   * of a stream's actor, a write of a durable state, a request for the journal's components, a
+   * reader's report of an unfinished takeover, and the timer for periodic work.
+   */
   @Override
   public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
     return new MessageCases()
@@ -177,7 +182,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
       return;
     }
     if (ReplayRequest.offersBatches(message)) {
-      return;
+      return; // Pekko 2 offers a replay in batches. This journal paces its replays itself.
     }
     ReplayRequest replay = ReplayRequest.of(message, context().system());
     if (replay != null) {

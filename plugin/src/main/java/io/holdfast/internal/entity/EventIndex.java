@@ -24,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Both structures start empty and are bounded. For older events, a {@link ConflictSearch} reads
  * storage, and its findings are added here.
+ *
+ * <p>So each structure has a boundary, a version above which it is complete. Members whose names
+ * end in "Above" are such versions, not collections. For example, the stream is at version 1,000.
+ * If {@link #eventsAbove} is 900, the index has the events 901–1,000. If {@code namesKnownAbove} is
+ * 200, it has all names of the events 201–1,000, and any other name last occurred at 200 or below,
+ * or never.
  */
 final class EventIndex {
   /** How many names, and how many recent events, an index remembers. */
@@ -102,8 +108,8 @@ final class EventIndex {
   }
 
   /**
-   * Notes that a condition looks above this version. If that is old, old names are kept from now
-   * on.
+   * Records that a condition covers the events after version {@code above}. If that version is
+   * older than the recent events, old names are kept from now on, to save further searches.
    */
   void askedAbove(long above) {
     keepsOldNames |= !isRecent(above);
@@ -111,8 +117,10 @@ final class EventIndex {
 
   /** Extends the index backwards with the names that a search has seen, if that leaves no gap. */
   void addOlder(ConflictSearch search) {
+    // The search has recorded all names of the events after this version, up to search.to().
+    long searchBoundary = search.namesAbove();
     boolean leavesGap = search.to() < namesKnownAbove;
-    boolean reachesFurtherBack = search.namesAbove() < namesKnownAbove;
+    boolean reachesFurtherBack = searchBoundary < namesKnownAbove;
     if (leavesGap || !reachesFurtherBack) {
       return;
     }
@@ -120,12 +128,12 @@ final class EventIndex {
     List<Name> older = new ArrayList<>(search.names().keySet());
     Collections.reverse(older); // A search lists the highest version first.
     lastVersions.clear();
-    namesKnownAbove = search.namesAbove();
+    namesKnownAbove = searchBoundary;
     older.forEach(name -> recordLastVersion(name, search.names().getOrDefault(name, 0L)));
     newer.forEach(this::recordLastVersion);
   }
 
-  /** {@link #find} sees all events above this version. */
+  /** The version just before the oldest recent event. {@link #find} sees all events above it. */
   long eventsAbove() {
     return Math.max(versionAtStart, version - recent.length);
   }

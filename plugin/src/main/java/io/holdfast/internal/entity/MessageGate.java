@@ -104,14 +104,15 @@ final class MessageGate {
       return;
     }
     waiting.add(envelope);
-    if (waiting.size() == 1) {
-      decide();
+    if (waiting.size() == 1) { // Otherwise a check is pending, and will release this message, too.
+      releaseWhenChecked();
     }
   }
 
-  private void decide() {
+  /** Waits until the node has joined and its settings are checked. Then forwards or refuses all. */
+  private void releaseWhenChecked() {
     if (cluster.state().members().isEmpty() && !cluster.isTerminated()) {
-      Stages.after(JOIN_POLL).thenRun(this::decide);
+      Stages.after(JOIN_POLL).thenRun(this::releaseWhenChecked);
     } else {
       agreement.toSend().whenComplete((allowed, refusal) -> release(refusal));
     }

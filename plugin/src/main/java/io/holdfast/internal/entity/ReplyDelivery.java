@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Replies come in bursts, because one write to Cassandra acknowledges many appends. A burst is
  * handed over as a whole: waking a thread for each reply would cost more than the reply itself.
+ *
+ * <p>A callback may append to its own stream, and block until the reply comes. That reply would be
+ * queued behind the callback, which is a deadlock. So if a callback blocks in a way that {@link
+ * WaitingWork} notices, another thread takes over the rest of the stream's queue.
  */
 final class ReplyDelivery {
   private final class StreamQueue implements Runnable {
@@ -34,7 +38,7 @@ final class ReplyDelivery {
       for (Runnable reply = next(this); reply != null; reply = next(this)) {
         if (!WaitingWork.remainsAfter(
             reply, () -> streams.execute(() -> callbacks.execute(this)))) {
-          return;
+          return; // The callback has blocked, so another thread serves this queue now.
         }
       }
     }

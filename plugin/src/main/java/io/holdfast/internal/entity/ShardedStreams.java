@@ -168,8 +168,13 @@ public final class ShardedStreams implements Streams {
      */
     private final Map<String, Ticket> tickets = new ConcurrentHashMap<>();
 
+    /** The participants that have voted "prepared", and wait for the decision. */
     private final Map<ActorRef<StreamCommand>, RoutedStream> waiting = new ConcurrentHashMap<>();
+
+    /** Set if a request to prepare has failed because its stream has moved. */
     private volatile @Nullable ReroutedException rerouted;
+
+    /** Whether an earlier participant may be blocked by this transaction. A dry run blocks none. */
     private volatile boolean holdsStream;
 
     TransactionAccess(OptionalLong idsMadeAt, Call call) {

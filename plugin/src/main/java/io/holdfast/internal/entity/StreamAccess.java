@@ -77,9 +77,13 @@ final class StreamAccess {
   /** Completes when requests no longer have to wait, because they are sent or refused. */
   private volatile CompletableFuture<Void> waitEnd = new CompletableFuture<>();
 
+  /** Whether requests are refused because joining took too long. A late join lets them wait. */
   private volatile boolean isJoinOverdue;
 
+
   private final SystemEnd systemEnd = new SystemEnd();
+
+  /** Whether the shutdown has begun. Access may still be open, through another host. */
   private volatile boolean isLeaving;
 
   private StreamAccess(Cluster cluster, Handoffs handoffs, EventStoreSettings settings) {

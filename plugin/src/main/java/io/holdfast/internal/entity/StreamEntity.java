@@ -86,8 +86,11 @@ final class StreamEntity extends AbstractBehavior<Object> {
    *
    * @param clock sets the timestamps of events. An application may have given it to the store, and
    *     it may stand still
+   * @param local knows the node's running actors, and whether a partition has cut the node off
+   * @param terms the <em>terms</em> that stopped actors have left for their successors
    * @param turns limits the requests of all streams to the journal
    * @param mayHost completes if this node may serve streams
+   * @param contact tells whether Cassandra answers this node
    */
   record Environment(
       EventStoreSettings settings,
@@ -144,6 +147,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   /** The stream's state after the request in flight has succeeded. */
   private StreamState stream;
 
+  /** The state that the journal has last confirmed. Queries are answered from it. */
   private StreamReply.Info acknowledged;
 
   /** Whether the actor stops once it has no more work. This may begin in any phase. */
@@ -375,7 +379,22 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return new CutOff(); // The node may only be waking from a pause, so commands wait.
   }
 
-  /** Starts the next request of an idle actor that owns its stream. */
+  /**
+   * Takes the next step of an idle actor that owns its stream. The first case that applies wins:
+   *
+   * <ol>
+   *   <li>The first command is a change whose ticket needs a confirmed version: check the
+   *       ownership.
+   *   <li>It is an attempt without a valid ticket: return it to its sender, with a new ticket.
+   *   <li>It is a retry, and nothing of the stream is stored: create the stream. Until then, actors
+   *       on other nodes could still accept the earlier attempt.
+   *   <li>A command waits, and this node is cut off from the cluster: check the ownership.
+   *   <li>The first command is a change: send it alone.
+   *   <li>Otherwise appends or queries wait: see {@link #sendGroupOrRead}.
+   * </ol>
+   *
+   * @param hasJustConfirmed skips the two ownership checks, because one has just succeeded
+   */
   private StreamPhase serve(boolean hasJustConfirmed) {
     assert stream.info().equals(acknowledged)
         : TRUE_ANSWERS.violated("commands are decided on the acknowledged state", streamId);
@@ -535,6 +554,10 @@ final class StreamEntity extends AbstractBehavior<Object> {
             (expired, failure) -> deleteUnkept(expired == null ? Expired.NONE : expired));
   }
 
+  /**
+   * Deletes the events beyond {@code maxCount}, and the expired ones that a search has found. Only
+   * an owner may delete, so any other actor claims the stream first, and then searches again.
+   */
   private StreamPhase deleteUnkept(Expired expired) {
     long deleteTo = Math.max(Retention.deletableTo(acknowledged), expired.to());
     if (deleteTo <= acknowledged.deletedTo()) {
@@ -548,6 +571,12 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return phase instanceof Observing ? claim() : send(ChangeInFlight.deletion(deleteTo, stream));
   }
 
+  /**
+   * The phase after the journal's answer. Unless it is a failure, the answer either ends a write or
+   * brings the stream's state. The state comes in three forms: {@code State} if this node owns the
+   * stream, {@code OfActor} if it does but the id belongs to a persistent actor, and {@code Seen}
+   * if it does not own the stream.
+   */
   private StreamPhase afterAnswer(OwnerAnswer answer) {
     if (answer instanceof OwnerAnswer.Failed failed) {
       return afterFailure(failed.cause(), StreamJournal.hasNoEffect(failed.cause()));

@@ -19,9 +19,12 @@ import java.util.concurrent.CompletionStage;
  *   <li>Network partitions: {@code Unloaded} ⇄ {@link CutOff}.
  * </ul>
  *
- * <p>{@code ReadingState} also leads to {@code Owning} if the journal had to recover the stream.
- * {@link Reading} returns to the state in which it began. A failed request leads to {@code
- * Unloaded}.
+ * <p>{@code ReadingState} also leads to {@code Owning} if the journal had to recover the stream. A
+ * failed request to the journal leads to {@code Unloaded}.
+ *
+ * <p>Two states have similar names. {@code ReadingState} asks the journal for the stream's version
+ * and properties. {@link Reading} reads stored events, without the journal. It interrupts {@code
+ * Owning} or {@code Observing}, and returns there unless it times out.
  */
 sealed interface StreamPhase {
   /** Whether the actor knows a version, with which it can answer non-linearizable queries. */
@@ -29,7 +32,10 @@ sealed interface StreamPhase {
     return false;
   }
 
-  /** Whether another owner has taken the stream from this actor, which has not loaded it since. */
+  /**
+   * Whether another owner has taken the stream from this actor, which has not loaded it since. The
+   * actor does not take such a stream back while its node is cut off from the cluster.
+   */
   default boolean isTaken() {
     return false;
   }
@@ -37,6 +43,7 @@ sealed interface StreamPhase {
   /** A request is in flight. */
   sealed interface Busy extends StreamPhase {}
 
+  /** The actor has loaded the stream's version and properties. */
   sealed interface Loaded extends StreamPhase {
     @Override
     default boolean knowsStream() {
@@ -53,23 +60,31 @@ sealed interface StreamPhase {
   /** Another node has taken the stream, and this node waits for contact with the cluster. */
   record CutOff() implements StreamPhase {}
 
-  /** The journal reads the stream's state for queries. */
+  /**
+   * The journal reads the stream's version and properties, for queries. Both flags are carried over
+   * from the previous state.
+   */
   record ReadingState(boolean knowsStream, boolean isTaken) implements Busy {}
 
   /** Idle without ownership. Each linearizable query needs another read of the state. */
   record Observing() implements Loaded {}
 
-  /** The journal takes the stream over. */
+  /** The journal takes the stream over. Both flags are carried over from the previous state. */
   record Claiming(boolean knowsStream, boolean isTaken) implements Busy {}
 
-  /** Idle as the owner. {@code hasJustConfirmed} if the last request only checked the ownership. */
+  /**
+   * Idle as the owner.
+   *
+   * @param hasJustConfirmed whether the last request was an ownership check for the first waiting
+   *     command. Without this flag, that command would start the same check again and again
+   */
   record Owning(boolean hasJustConfirmed) implements Loaded {}
 
   /** A write or change is in flight, or a check that this node still owns the stream. */
   record Writing(InFlight request, boolean isOwnershipCheck) implements Busy, Loaded {}
 
   /**
-   * The actor reads the ids of recent events, or looks for expired events.
+   * The actor reads stored events: to load their ids, or to find those that have expired.
    *
    * @param events the pending result, which distinguishes this read from earlier ones that timed
    *     out

@@ -73,7 +73,8 @@ final class StreamRequests {
    * @param probeTimeout the attempt fails if its shard answers no probe for this long; null for no
    *     limit
    * @param late gets a reply that arrives after the attempt was abandoned
-   * @param reservedTo see {@link Attempt}
+   * @param reservedTo in a transaction, is told when the stream is reserved for it, so that the
+   *     coordinator can ask the next stream without waiting for the vote
    */
   record Write(
       Call call,
@@ -115,7 +116,7 @@ final class StreamRequests {
   private final Clocks clocks;
 
   /** Limits the concurrent background calls of {@link #resolveUnknownWrites}. */
-  private final Semaphore endings = new Semaphore(32);
+  private final Semaphore resolutionSlots = new Semaphore(32);
 
   StreamRequests(
       Handoffs handoffs,
@@ -153,10 +154,10 @@ final class StreamRequests {
             reply ->
                 reply instanceof StreamReply.Appended
                     ? askForState(streamId, consistency, timeLeft(deadline), previewTo)
-                    : completedFuture(SizedQuery.Answer.of(notEnded(reply))));
+                    : completedFuture(SizedQuery.Answer.of(notResolved(reply))));
   }
 
-  private static StreamReply.ToGetInfo notEnded(StreamReply.ToAppend reply) {
+  private static StreamReply.ToGetInfo notResolved(StreamReply.ToAppend reply) {
     return reply instanceof StreamReply.ToGetInfo refusal
         ? refusal
         : new StreamReply.Unavailable(
@@ -343,11 +344,11 @@ final class StreamRequests {
    * those of one stream in the background. At the limit, it returns the reason to refuse the write.
    */
   private Optional<String> makeRoom(String streamId, Duration timeout) {
-    Optional<String> streamToEnd = unresolved.streamToResolve(streamId);
-    if (streamToEnd.isPresent() && endings.tryAcquire()) {
+    Optional<String> streamToResolve = unresolved.streamToResolve(streamId);
+    if (streamToResolve.isPresent() && resolutionSlots.tryAcquire()) {
       var unused =
-          resolveUnknownWrites(streamToEnd.get(), timeout)
-              .whenComplete((reply, failure) -> endings.release());
+          resolveUnknownWrites(streamToResolve.get(), timeout)
+              .whenComplete((reply, failure) -> resolutionSlots.release());
     }
     return unresolved.refusal(streamId);
   }

@@ -83,8 +83,11 @@ public interface Streams {
   }
 
   /**
-   * See {@link AdvisoryLock.Request}.
+   * Takes or releases the stream's {@link AdvisoryLock}, with which competing command services take
+   * turns. The lock holds up no append.
    *
+   * @param owner a random number that identifies the caller
+   * @param wanted true to wait for the lock, false only to release it
    * @return a version that the stream has reached. Never fails: without an answer, the caller goes
    *     on as if it had the lock
    */

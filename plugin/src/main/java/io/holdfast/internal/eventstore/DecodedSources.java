@@ -24,7 +24,13 @@ record DecodedSources(EventCodec codec) {
   /** An item, and a codec that can decode it. */
   record Ready<I>(I item, EventCodec codec) {}
 
-  /** The first step: loads the keys of encrypted events, or awaits the serializers of actors. */
+  /**
+   * The first step: waits until each item can be decoded without blocking, and keeps their order.
+   * An encrypted event waits for its key. An event of a persistent actor waits until Pekko has
+   * deserialized it, which may be asynchronous. A store with neither kind does not wait.
+   *
+   * @param event extracts the stored event from an item
+   */
   <I> Source<Ready<I>, NotUsed> withKeys(
       Source<I, NotUsed> items, Function<I, VersionedEvent> event) {
     return codec.isReady()

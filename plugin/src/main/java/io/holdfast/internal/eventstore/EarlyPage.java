@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * preview's events were <em>settled</em>. Settled events change only by deletion, so a later read
  * would find the same ones. Otherwise the page is read again. A stream that is being written sends
  * no preview, so its page is read once, after the answer.
+ *
+ * <p>The preview and the final answer have the same type, {@link Sized}: the stream's version and
+ * metadata, together with an upper bound for the size of its rows. The bound tells how much memory
+ * the early page may need. Without a bound, the page is not read early.
  */
 final class EarlyPage {
   /**
@@ -36,18 +40,23 @@ final class EarlyPage {
   private static final Semaphore FREE_BYTES =
       new Semaphore((int) Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 64));
 
-  private record Begun(StreamReply.Info state, CompletableFuture<Page> page, int bytes) {}
+  /** An early read: the state in its preview, its result, and the memory reserved for it. */
+  private record EarlyRead(StreamReply.Info state, CompletableFuture<Page> page, int bytes) {}
 
   private final Function<Sized, Range> rangeOf;
   private final Function<Range, CompletionStage<Page>> read;
   private final int maxEvents;
 
   @GuardedBy("this")
-  private @Nullable Begun begun;
+  private @Nullable EarlyRead begun;
 
   @GuardedBy("this")
   private boolean isAnswered;
 
+  /**
+   * @param rangeOf computes the versions to read, from a preview or from the final answer
+   * @param read reads one page of a range, with at most {@code maxEvents} events
+   */
   EarlyPage(
       Function<Sized, Range> rangeOf, Function<Range, CompletionStage<Page>> read, int maxEvents) {
     this.rangeOf = rangeOf;
@@ -55,6 +64,7 @@ final class EarlyPage {
     this.maxEvents = maxEvents;
   }
 
+  /** Starts the early read, unless it is too late, unsafe, empty or too large. */
   synchronized void begin(Sized preview) {
     Range range = rangeOf.apply(preview);
     // A filtered read fills the tag index or skips expired events, and both need settled rows.
@@ -64,10 +74,11 @@ final class EarlyPage {
     }
     int bytes = mostBytes(range);
     if (FREE_BYTES.tryAcquire(bytes)) {
-      begun = new Begun(preview.info(), completedFuture(range).thenCompose(read), bytes);
+      begun = new EarlyRead(preview.info(), completedFuture(range).thenCompose(read), bytes);
     }
   }
 
+  /** An upper bound for the page's size. If none is known, a size that can never be reserved. */
   private int mostBytes(Range range) {
     long events = Math.min(maxEvents, range.toVersion() - range.fromVersion() + 1);
     return range.sizes().covers(range.fromVersion(), range.toVersion())
@@ -112,7 +123,7 @@ final class EarlyPage {
 
   /** The early page if it is valid. A failed early read is repeated: the outage may be over. */
   private synchronized CompletionStage<Page> pageFor(Sized answer) {
-    Begun early = begun;
+    EarlyRead early = begun;
     begun = null;
     return early != null
             && answer.isPreviewSettled()

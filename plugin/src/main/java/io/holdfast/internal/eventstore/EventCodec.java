@@ -152,7 +152,7 @@ record EventCodec(
             .toRead(
                 events.stream()
                     .map(event -> event.event().data().payload())
-                    .filter(stored -> !isFormPreferred(stored))
+                    .filter(stored -> !readsRedactedForm(stored))
                     .toList())
             .thenApply(this::withSerializer);
   }
@@ -211,11 +211,12 @@ record EventCodec(
   }
 
   private boolean isRedacted(String subject, SerializedPayload stored) {
-    return isFormPreferred(stored)
+    return readsRedactedForm(stored)
         || (serializer instanceof SubjectSerializer withKeys && withKeys.redacts(subject, stored));
   }
 
-  private boolean isFormPreferred(SerializedPayload stored) {
+  /** Whether the payload has a redacted form, and the reader wants that. It then needs no key. */
+  private boolean readsRedactedForm(SerializedPayload stored) {
     return reading != null && reading.preferredForm(stored).isPresent();
   }
 }

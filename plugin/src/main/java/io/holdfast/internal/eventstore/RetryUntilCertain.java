@@ -37,7 +37,7 @@ final class RetryUntilCertain<R extends StreamReply> {
 
   @FunctionalInterface
   interface Request<R> {
-    CompletionStage<R> send(Call call, boolean repeated);
+    CompletionStage<R> send(Call call, boolean isRetry);
   }
 
   private final String streamId;

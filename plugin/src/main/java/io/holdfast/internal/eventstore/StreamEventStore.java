@@ -62,6 +62,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All of them reach storage through {@link Streams}, so the same code serves the store on
  * Cassandra and the test kit's store in memory. Thread-safe.
+ *
+ * <p>An application may wrap the store, for example in a proxy. Two hooks serve such wrappers.
+ * {@code Destination.reach} reports this store to code that is looking for the store behind a
+ * wrapper, and otherwise does nothing. While a call through a wrapper is in flight, appends pass
+ * through the {@link AppendWatcher}, which finds out which of them belongs to that call.
  */
 final class StreamEventStore implements EventStore {
   private final String config;
@@ -280,6 +285,11 @@ final class StreamEventStore implements EventStore {
     return resultOrThrow(send(AppendBatchInput.of(streamId, List.of())), stored -> stored);
   }
 
+  /**
+   * Sends an append. If its condition names types that upcasters may produce, the stream cannot
+   * check it alone, because it knows only stored types. {@link UpcastAppends} then checks each
+   * conflict, and may send the append several times.
+   */
   private CompletionStage<AppendOutcome> send(AppendBatchInput input) {
     String streamId = input.streamId();
     List<? extends NewEvent<?>> events = input.events();

@@ -32,7 +32,12 @@ record StreamInfos(Streams streams) {
   private static final int MAX_CONCURRENT_QUERIES_PER_CALL = 64;
 
   /**
-   * A stream's state, a bound for the size of its rows, and whether its early answer was confirmed.
+   * A successful answer of a stream's actor, or its <em>preview</em>, with the size of the rows.
+   *
+   * @param info the stream's version, deletions, closed flag and metadata
+   * @param sizes an upper bound for the size of its rows, by which a read reserves memory
+   * @param isPreviewSettled whether no takeover could remove the events that the preview named, so
+   *     that a read which began with the preview may be used
    */
   record Sized(StreamReply.Info info, SizeBound sizes, boolean isPreviewSettled) {
     static Sized of(String streamId, SizedQuery.Answer answer) {

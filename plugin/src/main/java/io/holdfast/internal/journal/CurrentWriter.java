@@ -44,7 +44,11 @@ public final class CurrentWriter {
 
   private static final class TrackedWriter {
     final Writer<EventRow> writer;
+
+    /** The number of its operations that have not completed. */
     int inFlight;
+
+    /** Whether it has a successor, and so must be ended after its last operation. */
     boolean replaced;
 
     /** Whether ending the writer has failed, and no other node will clean up after it. */
@@ -92,15 +96,15 @@ public final class CurrentWriter {
 
   /** Starts an operation of the current writer. Operations start in the order of the calls. */
   public <T> CompletionStage<T> use(Function<Writer<EventRow>, CompletionStage<T>> operation) {
-    TrackedWriter used = enter();
+    TrackedWriter tracked = enter();
     CompletionStage<T> result;
     try {
-      result = operation.apply(used.writer);
+      result = operation.apply(tracked.writer);
     } catch (RuntimeException e) {
-      leave(used);
+      leave(tracked);
       throw e;
     }
-    return result.whenComplete((done, failure) -> leave(used));
+    return result.whenComplete((done, failure) -> leave(tracked));
   }
 
   private synchronized TrackedWriter enter() {
@@ -131,22 +135,22 @@ public final class CurrentWriter {
     return current;
   }
 
-  private synchronized void leave(TrackedWriter used) {
-    used.inFlight--;
-    endIfIdle(used);
+  private synchronized void leave(TrackedWriter tracked) {
+    tracked.inFlight--;
+    endIfIdle(tracked);
   }
 
-  private void endIfIdle(TrackedWriter used) {
-    if (used.replaced && used.inFlight == 0) {
-      failedWrites.end(used.writer).whenComplete((done, failure) -> ended(used, failure));
+  private void endIfIdle(TrackedWriter tracked) {
+    if (tracked.replaced && tracked.inFlight == 0) {
+      failedWrites.end(tracked.writer).whenComplete((done, failure) -> ended(tracked, failure));
     }
   }
 
-  private void ended(TrackedWriter used, @Nullable Throwable failure) {
+  private void ended(TrackedWriter tracked, @Nullable Throwable failure) {
     if (failure != null) {
-      LOG.info("Could not end the log of writer {}: {}", used.writer.id(), failure.toString());
+      LOG.info("Could not end the log of writer {}: {}", tracked.writer.id(), failure.toString());
     }
-    forget(used, failure);
+    forget(tracked, failure);
   }
 
   /**
@@ -154,19 +158,19 @@ public final class CurrentWriter {
    * for its unlogged batches. But if they have already closed its log, that scan is over, so this
    * node must retry.
    */
-  private synchronized void forget(TrackedWriter used, @Nullable Throwable failure) {
-    used.mustEndAgain = failure != null && used.writer.isLogClosed();
-    if (!used.mustEndAgain) {
-      used.writer.close();
-      former.remove(used);
+  private synchronized void forget(TrackedWriter tracked, @Nullable Throwable failure) {
+    tracked.mustEndAgain = failure != null && tracked.writer.isLogClosed();
+    if (!tracked.mustEndAgain) {
+      tracked.writer.close();
+      former.remove(tracked);
     }
   }
 
   private synchronized void retryFailedEnds() {
-    for (TrackedWriter used : List.copyOf(former)) {
-      if (used.mustEndAgain) {
-        used.mustEndAgain = false;
-        endIfIdle(used);
+    for (TrackedWriter tracked : List.copyOf(former)) {
+      if (tracked.mustEndAgain) {
+        tracked.mustEndAgain = false;
+        endIfIdle(tracked);
       }
     }
   }

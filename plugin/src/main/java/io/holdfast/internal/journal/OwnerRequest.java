@@ -50,8 +50,10 @@ public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
 
   /** Gets the probable result of a {@link ReadState} early, and its confirmation, on any thread. */
   interface PreviewListener {
+    /** Passes on the state, at most once, while the journal is still checking it. */
     void show(OwnerAnswer.State probable);
 
+    /** Reports that the check has succeeded, so events read since {@link #show} may be used. */
     void confirm();
   }
 
