@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class Admission {
   /** How the actor must treat the attempt at the head of its queue. */
   public enum Verdict {
+    /** Execute it. */
     DECIDE,
     /** Return it to its sender with a new ticket. */
     RETURN,
@@ -98,6 +99,7 @@ public final class Admission {
     term = isBlank ? Ticket.FIRST.term() : newTerms.getAsLong();
   }
 
+  /** Records that the blank stream has been created. The term continues. */
   public void created() {
     isBlank = false;
   }

@@ -151,6 +151,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return connection.shutdown();
   }
 
+  /** The findings of this node's checks of the store, which may refuse operations. */
   public Fitness fitness() {
     return connection.parts().fitness();
   }
@@ -170,10 +171,12 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return connection.recentEra();
   }
 
+  /** Compares this node's store with that of the other members of the cluster. */
   public Agreement agreement() {
     return connection.parts().agreement();
   }
 
+  /** Tracks whether a quorum of Cassandra answers this node. */
   public Contact contact() {
     return connection.parts().contact();
   }

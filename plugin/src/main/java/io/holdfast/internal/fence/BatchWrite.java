@@ -156,14 +156,26 @@ final class BatchWrite<R> {
     return write(stream, batch, next, acknowledgement);
   }
 
+  /**
+   * Creates the stream if it is new, writes the batch, and updates the cache. It sets two marks on
+   * the cached stream:
+   *
+   * <ul>
+   *   <li>{@code beginWrite} puts the stream in doubt, before any request. Only a success removes
+   *       this mark, with {@code endWrite}.
+   *   <li>{@code beginBatch} records the batch's epoch, which a new stream has only after its
+   *       creation. The writer removes no revocation of that epoch from its inbox meanwhile. {@code
+   *       endBatch} removes this mark after a failure, too.
+   * </ul>
+   */
   private CompletionStage<Void> write(
       CachedStream stream, Batch<R> batch, long next, Acknowledgement acknowledgement) {
-    stream.beginWrite(); // in doubt until endWrite
+    stream.beginWrite();
     SizeBound sizes = stream.sizes().then(storage.sizesOf(batch)); // lets readers reserve less
     return StorageException.withoutEffect(bidding.createIfNew(stream))
         .thenCompose(
             tenure -> { // This writer's ownership of the stream, with its epoch.
-              stream.beginBatch(tenure.epoch()); // The inbox keeps revocations until endBatch.
+              stream.beginBatch(tenure.epoch());
               return insert(stream, batch.with(sizes), next, tenure.epoch(), acknowledgement)
                   .whenComplete(
                       (done, failure) -> {
@@ -173,6 +185,7 @@ final class BatchWrite<R> {
                           stream.setLastAuthor(batch.author());
                           stream.endWrite(
                               tenure, stream.content().withHighest(batch.lastSequenceNr()));
+                          // Lets the node notice if Cassandra later loses this batch.
                           stream.reportTo(storage, batch.transaction());
                         }
                       });

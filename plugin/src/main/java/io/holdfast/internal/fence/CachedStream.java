@@ -59,7 +59,7 @@ final class CachedStream {
 
   private Author lastAuthor = Author.UNKNOWN; // of the same batch
 
-  /** The result of the last read of the stream while another writer owned it. */
+  /** Where the stream ended at the last read while another writer owned it; null if unknown. */
   private ColdStreams.@Nullable End coldEnd;
 
   /** The epoch that this writer's latest takeover was to replace; 0 if there was none. */
@@ -144,7 +144,10 @@ final class CachedStream {
     return know(taken, found);
   }
 
-  /** Must follow each batch and takeover; see {@link FenceStorage#reportStored}. */
+  /**
+   * Tells this node how far the stream is stored, so that it can notice if Cassandra loses those
+   * rows. Makes no request. Must follow each batch and takeover.
+   */
   CachedStream reportTo(FenceStorage<?> storage, @Nullable UUID transaction) {
     storage.reportStored(persistenceId, epoch(), highestSequenceNr(), transaction);
     return this;
@@ -169,6 +172,7 @@ final class CachedStream {
     return this;
   }
 
+  /** Replaces the cached end of another writer's stream. {@code null} drops it. */
   void foundColdEnd(ColdStreams.@Nullable End end) {
     coldEnd = end;
   }
@@ -197,7 +201,11 @@ final class CachedStream {
     sizes = latest;
   }
 
-  /** While a batch is in flight, the {@link RevocationInbox} keeps the revocation of its epoch. */
+  /**
+   * Records the epoch of the batch in flight, so that the {@link RevocationInbox} keeps a
+   * revocation of that epoch until {@link #endBatch}. It follows {@link #beginWrite}, and does not
+   * change the status.
+   */
   void beginBatch(long epoch) {
     ONE_OWNER.require(epoch > 0 && isInDoubt(), "only an owner writes, after beginWrite", this);
     writingEpoch = epoch;
@@ -212,7 +220,7 @@ final class CachedStream {
     return writingEpoch <= epoch;
   }
 
-  /** Records that another writer is taking the stream, or has taken it. */
+  /** Records that this writer's epochs up to this one are lost. Epoch 0 has no effect. */
   synchronized void lose(long epoch) {
     lostEpoch = Math.max(lostEpoch, epoch);
   }

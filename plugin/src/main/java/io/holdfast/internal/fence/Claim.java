@@ -77,7 +77,7 @@ import java.util.concurrent.CompletionStage;
 final class Claim {
   private static final int MAX_ATTEMPTS = 10;
 
-  /** A stream's highest sequence number, and the batch that ends there unless it is deleted. */
+  /** The head of the new epoch, and the batch that ends there unless it is deleted. */
   private record End(long head, Optional<StoredBatch> lastBatch) {}
 
   private final FenceStorage<?> storage;
@@ -169,6 +169,7 @@ final class Claim {
                     : retry(stream, attempt));
   }
 
+  /** The rest of step 1, and steps 2–5. */
   private CompletionStage<CachedStream> revokeAndTake(
       CachedStream stream, StreamOwnership previous, int attempt) {
     String persistenceId = stream.persistenceId;
@@ -230,7 +231,7 @@ final class Claim {
             : storage.readWholeTail(persistenceId, tail, previous.deletedTo());
     return wholeBatch
         .thenCompose(whole -> requireNoLoss(persistenceId, previous, tail, whole))
-        .thenCompose(this::decided) // drops an aborted batch
+        .thenCompose(this::unlessAborted)
         .thenCompose(
             kept ->
                 kept.isPresent()
@@ -253,7 +254,7 @@ final class Claim {
    * If the last batch belongs to a transaction, gets its stored decision, or aborts it. All
    * participants must follow that one decision. Returns the batch, or empty after an abort.
    */
-  private CompletionStage<Optional<StoredBatch>> decided(Optional<StoredBatch> batch) {
+  private CompletionStage<Optional<StoredBatch>> unlessAborted(Optional<StoredBatch> batch) {
     UUID transaction = batch.isPresent() ? batch.get().transaction() : null;
     return transaction == null
         ? completedFuture(batch)
@@ -268,6 +269,7 @@ final class Claim {
         : completedFuture(new End(head, Optional.empty()));
   }
 
+  /** Ends step 3: finds which log rows record the stream, and which batches may be in no log. */
   private CompletionStage<LogProof.Result> prove(StreamOwnership previous, End end) {
     if (!hasFeed || end.head() <= 0) {
       return completedFuture(LogProof.Result.NOTHING);
@@ -341,6 +343,7 @@ final class Claim {
                     .reportTo(storage, /* transaction= */ null));
   }
 
+  /** Removes the rows that an interrupted deletion has left. */
   private CompletionStage<Void> endDeletion(
       String persistenceId, StreamOwnership previous, long epoch) {
     long deletedTo = previous.deletedTo();

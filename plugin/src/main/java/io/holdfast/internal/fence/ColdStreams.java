@@ -27,15 +27,24 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A query calls {@link #read}. The result is cached, so that {@link #readAgain} need only
  *       check that nothing has changed.
- *   <li>A claim calls {@link #findSealedEnd}. A {@linkplain Sealing seal} records that the owner
- *       has shut down gracefully, which allows a cheap takeover. It is read before the tail.
+ *   <li>A claim calls {@link #findSealedEnd}, to learn whether a seal allows a cheap takeover.
  * </ul>
+ *
+ * <p>A {@link Seal} is a writer's record that it has shut down gracefully. It contains the position
+ * at which the writer's log ends, the positions in other writers' logs that the feed must reach
+ * first (unless a log row has them already), and the streams that the writer left <em>in doubt</em>
+ * after a failed write. The seal covers all its other streams: their batches are acknowledged and
+ * logged, and no more will arrive. It is read before the tail, so that this holds for the tail.
  */
 final class ColdStreams {
-  /** The last settled sequence number of a stream, and the stream's row at that time. */
+  /** Where a cold stream ends, and the stream's row at that time. Cached as its cold end. */
   sealed interface End {
     StreamOwnership row();
 
+    /**
+     * The stream's last settled sequence number, which would be the head of the next epoch. In
+     * contrast, {@code row().head()} is where the current epoch began.
+     */
     long head();
 
     default RecoveredStream state(SizeBound sizes) {
@@ -119,7 +128,7 @@ final class ColdStreams {
         .readTail(storage, row)
         .thenCompose(
             tail -> {
-              End end = end(row, tail, seal);
+              End end = endOf(row, tail, seal);
               return check
                   .apply(tail, end)
                   .thenApply(holds -> holds ? Optional.of(end) : Optional.<End>empty());
@@ -155,6 +164,7 @@ final class ColdStreams {
         isUnchanged(stream.persistenceId, end.row()), end.state(stream.sizes()));
   }
 
+  /** Whether the tail is settled and no deletion is incomplete. The caller checks the row again. */
   private CompletionStage<Boolean> needsNoClaim(String id, Tail tail, End end) {
     return isSettledIfUnchanged(id, end.row(), tail, end instanceof SealedEnd)
         .thenCompose(
@@ -165,31 +175,50 @@ final class ColdStreams {
     return storage.readOwnership(id).thenApply(now -> now.filter(row::isUnchangedIn).isPresent());
   }
 
-  private static End end(StreamOwnership row, Tail tail, @Nullable Seal seal) {
-    long head = Math.max(row.settledTo(), tail.sequenceNr()); // settledTo: its head or deletion
-    boolean ownerHasBatch = head > row.settledTo();
-    // A write that creates the stream may time out and arrive late, after its writer has found no
-    // row and forgotten it. The seal then seems to cover a stream that the writer never owned. Only
-    // a batch of that writer rules this out.
-    if (seal == null || (!ownerHasBatch && row.hasOnlyBirths())) {
-      return new OpenEnd(row, head);
+  /**
+   * The end that the row and the tail show. It is sealed if a seal covers the stream, with one
+   * exception, a late creation:
+   *
+   * <ol>
+   *   <li>Writer A sends a <em>birth</em>, the bid that creates a stream. The request times out.
+   *   <li>A recovers the stream, and finds no row. So the stream is no longer in doubt.
+   *   <li>A shuts down. Its seal does not list the stream, and so seems to cover it.
+   *   <li>The birth arrives. The row now names A, although A has never owned the stream.
+   * </ol>
+   *
+   * <p>A writer stores a batch only after its birth has won. So if nobody has taken the stream over
+   * since its creation ({@code hasOnlyBirths}), the seal counts only if the stream has a batch.
+   *
+   * @param seal the owner's seal, if it covers the stream
+   */
+  private static End endOf(StreamOwnership row, Tail tail, @Nullable Seal seal) {
+    // settledTo is where the owner's epoch began, or the last deleted event if that is higher.
+    long lastSequenceNr = Math.max(row.settledTo(), tail.sequenceNr());
+    boolean ownerHasBatch = lastSequenceNr > row.settledTo();
+    boolean mayBeLateCreation = !ownerHasBatch && row.hasOnlyBirths();
+    if (seal == null || mayBeLateCreation) {
+      return new OpenEnd(row, lastSequenceNr);
     }
-    // Feed readers must read the former owners' logs first. The log row of the owner's batch makes
-    // them do so. Without a batch, these positions may be only in the seal.
+    // The feed must deliver the previous owners' batches first. After a takeover, the owner's next
+    // log row lists positions in their logs, and readers take that row only after reaching them.
+    // If the owner has logged a batch of this stream, waiting for its log is therefore enough.
+    // Otherwise it may have written no further row, and only the seal has these positions.
     Map<UUID, Long> after = new HashMap<>(ownerHasBatch ? Map.of() : seal.after());
     if (seal.hasRows()) { // in the owner's log
       after.put(row.owner(), seal.logEnd());
     }
-    return new SealedEnd(row, head, Map.copyOf(after));
+    return new SealedEnd(row, lastSequenceNr, Map.copyOf(after));
   }
 
   /** Whether no claim can remove the tail, provided that a later read finds the row unchanged. */
   private CompletionStage<Boolean> isSettledIfUnchanged(
       String id, StreamOwnership row, Tail tail, boolean isSealed) {
     if (tail.hasHeaderlessRows()) {
-      return completedFuture(false); // Such rows are incomplete, and name no batch to judge.
+      // Incomplete event rows follow the tail. They lack the column `header`, which names a row's
+      // batch and writer, so there is no batch to judge.
+      return completedFuture(false);
     } else if (tail.sequenceNr() <= row.settledTo()) {
-      return completedFuture(true);
+      return completedFuture(true); // No batch follows those that the row proves final.
     }
     CompletionStage<Optional<StoredBatch>> whole =
         tail.single() == null
@@ -209,6 +238,11 @@ final class ColdStreams {
         : storage.firstUndeleted(id, row.deletedTo()).thenApply(first -> first == 0); // 0: none
   }
 
+  /**
+   * Whether a complete last batch is settled, provided that the row stays unchanged. A
+   * transaction's batch needs a stored commit. Any other batch needs a sealed owner, or an epoch
+   * that is not revoked. {@code readDirectEvidence} reads that decision or those revocations.
+   */
   private CompletionStage<Boolean> judgeLastBatch(
       LastBatch batch, StreamOwnership row, boolean isSealed) {
     return batch

@@ -19,17 +19,34 @@ import org.jspecify.annotations.Nullable;
  * allows. The cheap way is a <em>fence read</em>, which checks that no other writer has revoked the
  * cached ownership. The costly way is a {@link Claim}, which takes the stream over.
  *
+ * <p>The stream's row ({@link StreamOwnership}) holds no events. It names the owner and its
+ * <em>epoch</em>, the number of its period of ownership. It also has the <em>head</em>, which is
+ * the highest sequence number when that epoch began, and says how far events are deleted.
+ *
  * <ul>
- *   <li>A recovery calls {@link #own}, which tries the fence read, and otherwise claims the stream.
- *   <li>A query calls {@link #read}, which does the same, but leaves another writer's stream with
- *       that writer if its last batch is final.
+ *   <li>A recovery calls {@link #own}, which makes this writer the owner, unless it still is.
+ *   <li>A query calls {@link #read}, which leaves another writer's stream with that writer if its
+ *       last batch is final. The cache then keeps the stream's row and last sequence number as its
+ *       cold end ({@link ColdStreams.End}), which saves reads in the next query or claim.
  *   <li>A write calls {@link #loaded}, which trusts the cache, because the write's own fence read
  *       follows. It never takes a stream from another node: the actor's state may be outdated then,
  *       so it must recover first.
  * </ul>
  *
- * <p>The cache may evict a stream that the writer still owns. The writer then restores the entry by
- * reads alone, and keeps its epoch, the number of its period of ownership.
+ * <p>A cached stream is in one of five states:
+ *
+ * <ul>
+ *   <li><b>Unknown</b> (neither {@code isKnown} nor {@code isInDoubt}): it was never loaded, was
+ *       evicted, or has only a cold end. If its row shows that this writer still owns it, reads
+ *       alone restore the entry, and the epoch stays.
+ *   <li><b>New</b> ({@code isKnown}, epoch 0): it had no row, and so no owner.
+ *   <li><b>Owned</b> ({@code isKnown}, epoch above 0, not {@code isLost}): only in this state can a
+ *       fence read confirm the cache.
+ *   <li><b>Lost</b> ({@code isKnown} and {@code isLost}): its epoch was revoked, or has vanished
+ *       from its row. Writes fail until it is recovered.
+ *   <li><b>In doubt</b> ({@code isInDoubt}): a failed request may have taken effect, or still may.
+ *       Writes fail until it is recovered.
+ * </ul>
  *
  * <p>Methods that take a stream must be called from that stream's queue of operations. Their
  * parameter {@code asked} is when the request began; one that is too old is not confirmed.
@@ -86,11 +103,11 @@ final class StreamLoader {
   CompletionStage<?> admit(CachedStream stream, boolean isWrite) {
     return storage
         .admitStream(stream.persistenceId, isWrite)
-        .thenCompose(era -> era == stream.era ? completedFuture(null) : enter(stream, era));
+        .thenCompose(era -> era == stream.era ? completedFuture(null) : enterEra(stream, era));
   }
 
-  private CompletionStage<Void> enter(CachedStream stream, long era) {
-    stream.foundColdEnd(null);
+  private CompletionStage<Void> enterEra(CachedStream stream, long era) {
+    stream.foundColdEnd(/* end= */ null); // Drops the cold end, whose rows may have been lost.
     CompletionStage<Optional<StreamOwnership>> read =
         stream.epoch() == 0
             ? completedFuture(Optional.empty())
@@ -98,12 +115,22 @@ final class StreamLoader {
     return read.thenAccept(
         row -> {
           if (row.filter(found -> found.hasEpoch(stream.epoch())).isEmpty()) {
-            stream.lose(stream.epoch());
+            stream.lose(stream.epoch()); // No effect in epoch 0: there is no ownership to lose.
           }
           stream.era = era;
         });
   }
 
+  /**
+   * Makes this writer the owner, unless the stream has no row. There are three cases:
+   *
+   * <ol>
+   *   <li>A query has found that the owner has shut down gracefully, and left a <em>seal</em>. The
+   *       stream is not this writer's, so the claim begins without a fence read.
+   *   <li>The stream is cached as owned, and a fence read confirms that. Nothing else is needed.
+   *   <li>Otherwise the stream's row is read, and shows whether a claim is needed.
+   * </ol>
+   */
   CompletionStage<CachedStream> own(CachedStream stream, Moment asked) {
     if (stream.coldEnd() instanceof ColdStreams.SealedEnd sealed && !stream.isInDoubt()) {
       // A query has read the row. If it has changed since, the bid loses, as any late bid does.
@@ -114,6 +141,7 @@ final class StreamLoader {
             mine -> mine ? completedFuture(stream) : refresh(stream, /* isRecovery= */ true));
   }
 
+  /** Answers a query from the cache if a fence read confirms it, and otherwise from storage. */
   CompletionStage<FoundStream> read(CachedStream stream, Moment asked, Preview preview) {
     return isStillOwned(stream, asked, preview)
         .thenCompose(
@@ -188,6 +216,7 @@ final class StreamLoader {
     return StorageException.withoutEffect(loaded(stream));
   }
 
+  /** Whether the stream is in doubt or lost. */
   private static boolean mustBeClaimed(CachedStream stream) {
     return stream.isInDoubt() || (stream.isKnown() && stream.isLost(stream.epoch()));
   }
@@ -199,6 +228,7 @@ final class StreamLoader {
         .thenCompose(row -> resumeOrClaim(stream, row, isRecovery));
   }
 
+  /** Acts on the stream's row: the stream is new, is still this writer's, or needs a claim. */
   private CompletionStage<CachedStream> resumeOrClaim(
       CachedStream stream, Optional<StreamOwnership> found, boolean isRecovery) {
     if (found.isEmpty()) {
@@ -295,10 +325,13 @@ final class StreamLoader {
                 return refresh(stream, isRecovery);
               }
               if (tail.hasHeaderlessRows()) {
-                // The next batch would merge with these incomplete rows, unless it has a new epoch.
+                // Incomplete event rows follow the last batch. They lack the column `header`, which
+                // names a row's batch. The next batch gets their sequence numbers, and Cassandra
+                // would merge its cells with theirs. A claim deletes them, and begins a new epoch.
                 return isRecovery ? claim.run(stream, row) : refuse(stream);
               }
-              // The tail may be deleted, so the row's head and deletion count, too.
+              // The tail is searched only after settledTo, the higher of the row's head and
+              // deletedTo. If this epoch has no batch, or all are deleted, the stream ends there.
               long highest = Math.max(tail.sequenceNr(), row.settledTo());
               StreamContent content = StreamContent.of(row, highest);
               return completedFuture(stream.foundOwned(Tenure.of(row), content));

@@ -118,7 +118,10 @@ public record StreamOwnership(
         owner, epoch, last.head(), deletedTo, properties, bids, checkedBy, claimedEpoch, false);
   }
 
-  /** The sequence number up to which this row alone proves the stream's history to be final. */
+  /**
+   * The sequence number up to which this row alone proves the stream's history to be final. No
+   * takeover removes events up to the head, and deleted events stay deleted.
+   */
   public long settledTo() {
     return Math.max(head, deletedTo);
   }

@@ -117,7 +117,7 @@ public final class Writer<R> {
     return id;
   }
 
-  /** Whether a stream's row names this writer, or its predecessor. */
+  /** Whether a stream's row names this writer or its predecessor as the only possible owner. */
   public boolean isNamedIn(StreamOwnership row) {
     return loader.isOwner(row);
   }

@@ -41,7 +41,13 @@ import java.util.function.Predicate;
  * sequence only if a takeover has kept it in its stream.
  */
 public final class MergedLogs {
-  /** A row that was taken, with the indexes of its void entries, and the position after it. */
+  /**
+   * The next row of the merged sequence, as {@link MergedLogs#take()} returns it.
+   *
+   * @param writer the writer whose log has the row
+   * @param voided the indexes of the row's entries that readers skip
+   * @param next the position at which that log continues
+   */
   public record Taken(UUID writer, LogRow row, Set<Integer> voided, long next) {
     /**
      * Visits the entries that are not void, with their indexes. They are either new or re-logged.

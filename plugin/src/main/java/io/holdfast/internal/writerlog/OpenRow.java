@@ -44,13 +44,18 @@ final class OpenRow {
     this.undecided = waiting.size();
   }
 
-  /** The batches that were logged in parallel with their events, which are not stored yet. */
+  /**
+   * The undecided batches with an <em>early entry</em>: they were logged in parallel with their
+   * events, and still wait for those rows of the table {@code events}.
+   */
   List<PendingBatch> awaitingRows() {
     return waiting.stream().filter(one -> one.awaitsRows && !one.decided).toList();
   }
 
   /**
-   * The records that let readers find this row's void and re-logged batches. They are stored first.
+   * The pointers to store before this row: one per void entry that it publishes, and one per batch
+   * that it <em>adopts</em> (logs again after a takeover). Such a batch may be in several log rows.
+   * A pointer leads to one of them, so that a reader can tell whether it has delivered the batch.
    */
   List<BatchPointer> pointers(UUID log) {
     if (row.adopted().isEmpty()) {

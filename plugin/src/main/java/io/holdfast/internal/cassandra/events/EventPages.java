@@ -194,7 +194,7 @@ public final class EventPages implements PageCursor<EventRow> {
     void add(Row row, long sequenceNr, int size) {
       cursor.pass(sequenceNr).ifPresent(gaps::add); // the numbers missing before this row
       lastSequenceNr = sequenceNr;
-      EventRow event = EventRows.read(persistenceId, row).orElse(null); // null: a placeholder row
+      EventRow event = EventRows.read(persistenceId, row).orElse(null); // null: a filler
       if (event != null && indexQuery != null) {
         toIndex.add(event);
       }

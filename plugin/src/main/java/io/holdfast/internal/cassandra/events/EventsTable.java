@@ -248,7 +248,8 @@ public final class EventsTable {
   }
 
   /**
-   * Writes a batch. Each number from {@code batchFirst} on without an event gets a placeholder row.
+   * Writes a batch. Each number from {@code batchFirst} on without an event gets a <em>filler</em>,
+   * a row without content, so that the stream has no gap.
    */
   public CompletionStage<Void> insert(
       Batch<EventRow> batch, long batchFirst, long epoch, UUID writer, long logPosition) {

@@ -30,7 +30,12 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Readers also need to know whether a stream is being taken over. But nobody empties a dead
  * writer's inbox, which may get a row for each of its streams. So each revocation is copied to a
- * small partition for that writer and stream, which readers use instead.
+ * small partition for that writer and stream, which readers use instead. The column {@code
+ * writer_id} is the key of both kinds of partition: the writer's id for an inbox, and a hash of
+ * writer and stream ({@code inboxOf}) for the copies.
+ *
+ * <p>A revocation's map {@code streams} gives the revoked epoch for each persistence id. The writer
+ * loses its ownership of the stream in that epoch and all earlier ones.
  */
 public final class RevocationsTable {
   public static final TableDefinition DEFINITION =
@@ -72,7 +77,7 @@ public final class RevocationsTable {
     this.statements = statements;
   }
 
-  /** Writes a revocation to the inbox of each of its streams. */
+  /** Writes the readers' copies of a revocation, one per stream. */
   public CompletionStage<Void> insertCopies(UUID owner, Map<String, Long> streams) {
     return Stages.all(
         streams.entrySet(),
@@ -86,52 +91,55 @@ public final class RevocationsTable {
         .setPositionalValues(List.of(writer, Uuids.timeBased(), Map.of(), TTL_SECONDS));
   }
 
-  /** Writes a revocation to one inbox. A writer's own inbox has the writer's id. */
-  public CompletionStage<Void> insert(UUID inbox, Map<String, Long> streams) {
+  /** Writes a revocation to one partition. For an inbox, the key is the writer's id. */
+  public CompletionStage<Void> insert(UUID key, Map<String, Long> streams) {
     return requests
         .send(
-            statements.get(INSERT).bind(inbox, Uuids.timeBased(), streams, TTL_SECONDS),
+            statements.get(INSERT).bind(key, Uuids.timeBased(), streams, TTL_SECONDS),
             "revoke streams of writer %s",
-            inbox)
+            key)
         .thenApply(stored -> null);
   }
 
+  /** Reads the copies for one stream of a writer. */
   public CompletionStage<List<Revocation>> read(UUID writer, String persistenceId) {
     return read(inboxOf(writer, persistenceId));
   }
 
   /**
-   * Reads the inboxes of several streams. With a limit that is not above the size of a page,
+   * Reads the copies for several streams. With a limit that is not above the size of a page,
    * Cassandra reads them in parallel. If the limit is reached, they are read again page by page.
+   *
+   * @param writers for each persistence id, the writer that may be losing the stream
    */
   public CompletionStage<List<Revocation>> read(Map<String, UUID> writers) {
-    List<UUID> inboxes = new ArrayList<>(writers.size());
-    writers.forEach((persistenceId, writer) -> inboxes.add(inboxOf(writer, persistenceId)));
-    return readInboxes(inboxes, PAGE_ROWS);
+    List<UUID> keys = new ArrayList<>(writers.size());
+    writers.forEach((persistenceId, writer) -> keys.add(inboxOf(writer, persistenceId)));
+    return readCopies(keys, PAGE_ROWS);
   }
 
-  private CompletionStage<List<Revocation>> readInboxes(List<UUID> inboxes, int limit) {
+  private CompletionStage<List<Revocation>> readCopies(List<UUID> keys, int limit) {
     return requests
         .readAll(
-            statements.get(SELECT_SEVERAL).bind(inboxes, limit).setPageSize(PAGE_ROWS),
-            () -> "read the revocations of %s streams".formatted(inboxes.size()))
+            statements.get(SELECT_SEVERAL).bind(keys, limit).setPageSize(PAGE_ROWS),
+            () -> "read the revocations of %s streams".formatted(keys.size()))
         .thenCompose(
             rows ->
                 rows.size() < limit
                     ? completedFuture(rows.stream().map(RevocationsTable::revocation).toList())
-                    : readInboxes(inboxes, Integer.MAX_VALUE));
+                    : readCopies(keys, Integer.MAX_VALUE));
   }
 
-  /** Reads a whole inbox. A writer's own inbox has the writer's id. */
-  public CompletionStage<List<Revocation>> read(UUID inbox) {
-    var select = statements.get(SELECT).bind(inbox).setPageSize(PAGE_ROWS);
+  /** Reads a whole partition. For an inbox, the key is the writer's id. */
+  public CompletionStage<List<Revocation>> read(UUID key) {
+    var select = statements.get(SELECT).bind(key).setPageSize(PAGE_ROWS);
     return requests
-        .readPage(select, "read the revocations of writer %s", inbox)
-        .thenCompose(page -> collectPages(inbox, page, List.of()));
+        .readPage(select, "read the revocations of writer %s", key)
+        .thenCompose(page -> collectPages(key, page, List.of()));
   }
 
   private CompletionStage<List<Revocation>> collectPages(
-      UUID inbox, AsyncResultSet page, List<Revocation> before) {
+      UUID key, AsyncResultSet page, List<Revocation> before) {
     if (page.remaining() == 0 && !page.hasMorePages()) {
       return completedFuture(before);
     }
@@ -139,8 +147,8 @@ public final class RevocationsTable {
     page.currentPage().forEach(row -> all.add(revocation(row)));
     return page.hasMorePages()
         ? requests
-            .nextPage(page, "read the revocations of writer %s", inbox)
-            .thenCompose(next -> collectPages(inbox, next, all))
+            .nextPage(page, "read the revocations of writer %s", key)
+            .thenCompose(next -> collectPages(key, next, all))
         : completedFuture(all);
   }
 

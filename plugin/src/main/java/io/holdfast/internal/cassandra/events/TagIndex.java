@@ -152,7 +152,9 @@ final class TagIndex {
 
   /** The sequence numbers from {@code start} to {@code end}, up or down, that may match. Lazy. */
   LongStream candidates(String id, List<QueryItem> query, long start, long end) {
-    // Going down, the numbers are negated meanwhile, so that one ascending sort serves both ways.
+    // A LongStream sorts only upwards. To go down, each number is negated, and restored at the end:
+    // a block's candidates 3, 5, 9 are sorted as -9, -5, -3, and returned as 9, 5, 3. The filter
+    // negates the bounds, too. It drops the numbers of the first and last block that lie outside.
     int sign = end < start ? -1 : 1;
     return LongStream.rangeClosed(0, Math.abs(end / BLOCK_ROWS - start / BLOCK_ROWS))
         .map(blocksPassed -> start / BLOCK_ROWS + sign * blocksPassed)

@@ -311,11 +311,13 @@ public final class CommitLogTable {
    * Records that one share (0–99) of all streams was scanned for a dead writer's unlogged batches.
    */
   public CompletionStage<Void> recordSwept(Suspicion suspicion, int part) {
-    LogRow swept = fact(sweptPosition(suspicion, part), /* settledTo= */ 0, suspicion.heartbeat());
+    LogRow swept =
+        metadataRow(sweptPosition(suspicion, part), /* settledTo= */ 0, suspicion.heartbeat());
     return insert(suspicion.writer(), swept);
   }
 
-  private static LogRow fact(long position, long settledTo, Instant loggedAt) {
+  /** A row below position 1. It holds metadata about the log in these two fields of a log row. */
+  private static LogRow metadataRow(long position, long settledTo, Instant loggedAt) {
     return new LogRow(position, List.of(), settledTo, Map.of(), Map.of(), List.of(), 0, loggedAt);
   }
 
@@ -328,7 +330,8 @@ public final class CommitLogTable {
    * Stores where a closed log ends. The write time falls as the position rises, so the lowest wins.
    */
   public CompletionStage<Void> limit(UUID writer, long position) {
-    return insert(writer, fact(LIMIT, position, Instant.EPOCH), MAX_LIMIT_WRITE_TIME - position);
+    return insert(
+        writer, metadataRow(LIMIT, position, Instant.EPOCH), MAX_LIMIT_WRITE_TIME - position);
   }
 
   public CompletionStage<Long> readLimit(UUID writer) {
@@ -336,6 +339,10 @@ public final class CommitLogTable {
         .thenApply(row -> row.map(LogRow::settledTo).orElse(Long.MAX_VALUE));
   }
 
+  /**
+   * Stores the record of the writer's graceful shutdown as a metadata row. {@code settled_to} holds
+   * the log's end, and {@code voided} the hashes of the streams that the writer left in doubt.
+   */
   public CompletionStage<Void> insertSeal(UUID writer, Seal seal) {
     long settledTo = seal.logEnd();
     var voided = Map.of(SEAL, seal.doubts());

@@ -116,7 +116,7 @@ public final class RequestRetries {
 
     /** The coordinator of each attempt. The driver names its own choice only after a failure. */
     @GuardedBy("this")
-    private final List<Node> used = new ArrayList<>(0);
+    private final List<Node> triedCoordinators = new ArrayList<>(0);
 
     /** The coordinators that had no connection, or saw too few replicas. */
     private final List<Node> refusers = new ArrayList<>(0);
@@ -187,11 +187,11 @@ public final class RequestRetries {
     }
 
     private synchronized int timesUsed(Node node) {
-      return Collections.frequency(used, node);
+      return Collections.frequency(triedCoordinators, node);
     }
 
     private synchronized Node addUse(Node node) {
-      used.add(node);
+      triedCoordinators.add(node);
       return node;
     }
 
@@ -251,7 +251,7 @@ public final class RequestRetries {
      */
     private synchronized Runnable retryOn(Node chosen) {
       int uses = timesUsed(chosen);
-      used.add(chosen);
+      triedCoordinators.add(chosen);
       return uses == 0
           ? () -> attempt(chosen)
           : () -> clocks.onTimeout(result, Backoff.OF_WRITES.jittered(uses), () -> attempt(chosen));
