@@ -22,9 +22,15 @@ import org.jspecify.annotations.Nullable;
  * persistent actors share that table but serialize differently, so a reader usually accepts only
  * the rows of one of them.
  *
- * @param actors deserializes the rows of persistent actors; if {@code null}, the reader accepts the
- *     event store's rows
- * @param takesAll whether it accepts both, with actors' events as raw {@link ActorBytes}
+ * <ul>
+ *   <li>The event store's reader has no {@code actors}, and accepts only the event store's rows.
+ *   <li>A reader of persistent actors has {@code actors}, and accepts only their rows.
+ *   <li>An operator's reader has no {@code actors} but {@code takesAll}, and accepts both. It gets
+ *       actors' events as raw {@link ActorBytes}.
+ * </ul>
+ *
+ * @param actors deserializes the rows of persistent actors
+ * @param takesAll whether the reader accepts both kinds of rows
  */
 record RowEvents(@Nullable Actors actors, boolean takesAll) {
   RowEvents(@Nullable Actors actors) {

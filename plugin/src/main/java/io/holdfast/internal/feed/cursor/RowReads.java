@@ -47,8 +47,10 @@ final class RowReads {
   private static final int PAGE_ROWS = 100;
 
   /**
-   * The rows of a log that the summaries call needed. If the plan was made because a row is {@code
-   * deleted}, no unneeded row may be read.
+   * Says which of a log's next rows the reader needs, according to the summaries.
+   *
+   * @param deleted the position of the deleted row that has caused this plan, if any. Unneeded rows
+   *     must then be skipped even where a whole page would be cheaper: they may be deleted, too
    */
   private record Plan(NeededRows needed, OptionalLong deleted) {}
 
@@ -82,6 +84,16 @@ final class RowReads {
     merge.ids().forEach(id -> read(merge, id));
   }
 
+  /**
+   * Gets a log's next rows in the first of these ways that applies:
+   *
+   * <ol>
+   *   <li>Take them from the cache, unless it says "no new row" although one is known to be stored.
+   *   <li>Follow the log's plan, if that covers the next row.
+   *   <li>Read summaries for a new plan, if the filter is narrow and the end is not near.
+   *   <li>Read a page of rows.
+   * </ol>
+   */
   void read(LogMerge merge, UUID id) {
     if (inFlight.contains(id) || !merge.needsRows(id)) {
       return;
@@ -116,6 +128,11 @@ final class RowReads {
     return end > 0 && end - merge.nextToRead(id) < BackgroundSummaries.MIN_ROWS;
   }
 
+  /**
+   * Takes one step of a plan: it skips unneeded rows, reads a whole page where many rows are needed
+   * ({@code isDense}), or reads just the few needed ones. A skip waits until the reader has taken
+   * the buffered rows. If these lack their outcomes, the next row is read even if it is unneeded.
+   */
   private void follow(Plan plan, LogMerge merge, UUID id) {
     NeededRows needed = plan.needed();
     long next = merge.nextToRead(id);
@@ -173,23 +190,29 @@ final class RowReads {
     await(id, nextStep, Runnable::run);
   }
 
+  /**
+   * Handles a next row that retention has deleted. If the summaries show that the reader does not
+   * need it, the new plan skips it. Otherwise the reader takes the row that was kept with the
+   * summaries, or fails with {@code expired} if there is none.
+   */
   private void passDeleted(LogMerge merge, UUID id, ExpiredOffsetException expired) {
     if (!merge.ids().contains(id)) {
       return;
     }
     long next = merge.nextToRead(id);
-    PositionInRow used = positions.positionInRow();
-    boolean isUsedUp =
-        used != null
-            && used.isLastMatch()
+    PositionInRow resumed = positions.positionInRow();
+    // The reader resumes within this row, but has had all of its events with the tag.
+    boolean hasHadAllMatches =
+        resumed != null
+            && resumed.isLastMatch()
             && isOneTag
-            && used.writer() == merge.numberOf(id)
-            && positions.of(used.writer()) == next;
+            && resumed.writer() == merge.numberOf(id)
+            && positions.of(resumed.writer()) == next;
     await(
         id,
         readSummaries(merge, id, sought.exactly()),
         needed -> {
-          if (isUsedUp) {
+          if (hasHadAllMatches) {
             needed.excludeFirst();
           }
           plans.put(id, new Plan(needed, OptionalLong.of(next)));

@@ -23,10 +23,19 @@ import org.jspecify.annotations.Nullable;
  * to its {@link RowSelection}. A batch can be in two logs, because a stream's new owner logs it
  * again if the old owner may have failed to. {@link Repeats} finds such batches.
  *
- * <p>That is usually immediate. If it needs reads, the row is held here, and the cursor must take
+ * <p>A {@link Taken} is a row that has left the {@link LogMerge}, with the indexes of the entries
+ * to skip ({@code voided}). This class adds the duplicates to those indexes.
+ *
+ * <p>Finding them is usually immediate. If it needs reads, the row is held here, and the cursor must take
  * no further rows until {@link #passHeld} succeeds. Not thread-safe.
  */
 final class TakenRows {
+  /**
+   * The results of the reads before a row.
+   *
+   * @param repeated the indexes of the entries that the reader has delivered from another row
+   * @param prune shortens the reader's offset; see {@link OffsetPruning}
+   */
   private record Findings(Set<Integer> repeated, Runnable prune) {}
 
   private record Held(
@@ -57,15 +66,16 @@ final class TakenRows {
 
   /** Like {@link RowSelection#pass}, unless the row must be held. */
   void pass(Taken taken, boolean isDecided, List<Awaited> missing, List<WantedRow> wanted) {
-    PositionInRow used = selection.positions().positionInRow();
-    if (used != null && taken.voided().contains(used.entry())) {
+    PositionInRow resumed = selection.positions().positionInRow();
+    if (resumed != null && taken.voided().contains(resumed.entry())) {
       // The reader has already delivered events of this batch, so it is stored, even if its writer
-      // voided the entry.
+      // voided the entry. The reader thus decides the outcome itself, and must remember that in case
+      // the batch is logged again.
       Set<Integer> others = new HashSet<>(taken.voided());
-      others.remove(used.entry());
+      others.remove(resumed.entry());
       pass(
           new Taken(taken.writer(), taken.row(), others, taken.next()),
-          !taken.row().entries().isEmpty(),
+          /* isDecided= */ !taken.row().entries().isEmpty(),
           missing,
           wanted);
       return;

@@ -217,13 +217,13 @@ public final class FeedPosition extends FeedOffset {
    */
   public Optional<FeedPosition> beforeEvent() {
     LogPositions before = requireNonNull(logPositions).beforeEvent();
-    PositionInRow used = before.positionInRow(); // null while the reader scans the streams
+    PositionInRow inRow = before.positionInRow(); // null while the reader scans the streams
     long sequenceNr =
-        used == null ? requireNonNull(before.streams()).sequenceNr() : used.sequenceNr();
+        inRow == null ? requireNonNull(before.streams()).sequenceNr() : inRow.sequenceNr();
     return sequenceNr == 0 ? Optional.empty() : Optional.of(inLogs(store, before, BETWEEN_EVENTS));
   }
 
-  /** The number of used parts, if this is a position within an event of the stream; else 0. */
+  /** The number of delivered parts, if this is a position within an event of the stream; else 0. */
   public int usedParts(String streamId) {
     return ofStream(streamId).usedEventParts;
   }
@@ -389,7 +389,7 @@ public final class FeedPosition extends FeedOffset {
   /** Where a reader begins. Empty if the offset has not been resolved, or is a merged one. */
   public Optional<LogPositions> logPositions() {
     return Optional.ofNullable(logPositions)
-        // A partly used event is read again; usedParts says which parts the reader leaves out.
+        // A partly delivered event is read again; usedParts says which parts the reader leaves out.
         .map(
             positions ->
                 usedEventParts == 0

@@ -62,9 +62,9 @@ public final class LogMerge {
         new MergedLogs(id -> positions.isFinished(writers.numberOf(id).orElse(Long.MAX_VALUE)));
     positions.begun().forEach(this::openLog); // the partly read logs
     openLiving(RegisteredWriter.FIRST_NUMBER);
-    PositionInRow part = positions.positionInRow();
-    if (part != null) {
-      openIfUnread(part.writer());
+    PositionInRow resumed = positions.positionInRow();
+    if (resumed != null) {
+      openIfUnread(resumed.writer());
     }
   }
 
@@ -166,8 +166,8 @@ public final class LogMerge {
   private OptionalLong finishOf(UUID id) {
     long number = numberOf(id);
     OptionalLong end = writers.get(number).end();
-    PositionInRow used = positions.positionInRow();
-    return end.isPresent() && used != null && used.writer() == number
+    PositionInRow resumed = positions.positionInRow();
+    return end.isPresent() && resumed != null && resumed.writer() == number
         ? OptionalLong.of(Math.max(end.getAsLong(), positions.of(number) + 1))
         : end;
   }
@@ -242,9 +242,9 @@ public final class LogMerge {
    * @param reading the logs with a read in flight, which may turn out to have the oldest row
    */
   public Optional<Taken> take(Set<UUID> reading) {
-    PositionInRow used = positions.positionInRow();
-    if (used != null) {
-      UUID id = writers.get(used.writer()).id();
+    PositionInRow resumed = positions.positionInRow();
+    if (resumed != null) {
+      UUID id = writers.get(resumed.writer()).id();
       return open.containsKey(id) ? merged.take(id) : Optional.empty();
     }
     return reading.stream().anyMatch(this::isDrained) ? Optional.empty() : merged.take();
@@ -252,8 +252,8 @@ public final class LogMerge {
 
   /** The next row of a log, if all that it waits for is a later row with its entries' outcomes. */
   public Optional<LogRow> undecided(UUID id) {
-    PositionInRow used = positions.positionInRow();
-    return open.containsKey(id) && (used == null || used.writer() == numberOf(id))
+    PositionInRow resumed = positions.positionInRow();
+    return open.containsKey(id) && (resumed == null || resumed.writer() == numberOf(id))
         ? merged.undecided(id)
         : Optional.empty();
   }

@@ -121,7 +121,9 @@ public final class ReadingPositions {
   }
 
   /**
-   * Finishes a log that other nodes have closed. Offsets keep its position until {@link #finish}.
+   * Finishes a log that other nodes have closed because its writer was silent. The reader may have
+   * taken rows that readers who learned of the closing sooner never take, and only its position
+   * shows that. So offsets keep the position until {@code OffsetPruning} calls {@link #finish}.
    */
   void close(long writer) {
     closed.add(writer);

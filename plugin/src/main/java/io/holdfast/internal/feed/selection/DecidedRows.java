@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  * streams, and delivers them. Those batches may later be logged again: by that writer if it wakes,
  * or by the stream's next owner.
  *
- * <p>This class remembers them. The reader's offsets list their {@linkplain DecidedRow rows}, too,
+ * <p>This class remembers them. Here, a row is "decided" by the reader, and not by a later row. The reader's offsets list their {@linkplain DecidedRow rows}, too,
  * until {@link OffsetPruning} finds that the logs alone reveal the duplicates. Not thread-safe.
  */
 public final class DecidedRows {
@@ -40,22 +40,27 @@ public final class DecidedRows {
   static final class Decided {
     final long writerNr;
     final long position;
+
+    /** The entries that match the reader's filter, delivered or not. */
     final NavigableSet<Integer> selected = new TreeSet<>();
+
+    /** The delivered entries, each with the hash that identifies its batch in any log. */
     final SortedMap<Integer, Long> batchKeys = new TreeMap<>();
 
     /**
-     * The delivered entries whose duplicates only the offset reveals. Unknown if {@link
-     * #isDeleted}.
+     * The delivered entries for which {@link OffsetPruning} has not yet found an acknowledgement or
+     * an adoption that the reader has passed. Unknown if {@link #isDeleted}.
      */
     final Map<Integer, LogEntry> unproved = new TreeMap<>();
 
-    boolean isDeleted;
+    boolean isDeleted; // Retention has deleted the row, so it was loaded from pointers.
 
     private Decided(long writerNr, long position) {
       this.writerNr = writerNr;
       this.position = position;
     }
 
+    /** If entries 0, 2 and 5 match, and 0 and 5 were delivered, this says "up to 5, except 2". */
     private DecidedRow inOffset() {
       int last = batchKeys.lastKey();
       return new DecidedRow(
@@ -84,13 +89,13 @@ public final class DecidedRows {
   }
 
   /**
-   * Adds the rows of a reader with a narrower filter, {@code part}. Make no other call meanwhile.
+   * Adds the rows of a reader with a narrower filter. Make no other call meanwhile.
    */
-  public CompletionStage<Void> join(List<DecidedRow> named, Predicate<LogEntry> part) {
-    return Stages.oneByOne(named, row -> read(row, part));
+  public CompletionStage<Void> join(List<DecidedRow> named, Predicate<LogEntry> theirFilter) {
+    return Stages.oneByOne(named, row -> read(row, theirFilter));
   }
 
-  private CompletionStage<Boolean> read(DecidedRow named, Predicate<LogEntry> part) {
+  private CompletionStage<Boolean> read(DecidedRow named, Predicate<LogEntry> theirFilter) {
     return logs.storage()
         .readLog(logOf(named), named.last().position(), 1)
         .exceptionallyCompose(
@@ -102,7 +107,7 @@ public final class DecidedRows {
             found -> {
               for (LogRow row : found) {
                 IntStream.range(0, row.entries().size())
-                    .filter(index -> named.includes(index) && part.test(row.entries().get(index)))
+                    .filter(index -> named.includes(index) && theirFilter.test(row.entries().get(index)))
                     .forEach(index -> add(named.last().writer(), row, index));
               }
               return !found.isEmpty();

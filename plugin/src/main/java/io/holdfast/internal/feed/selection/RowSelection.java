@@ -45,6 +45,7 @@ public record RowSelection(
    * Advances the positions past a row. If the row continues the stream of an awaited event, that
    * event is delivered first.
    *
+   * @param taken the row, with the indexes of the entries to skip
    * @param isDecided whether the reader determined the outcome of any valid entry itself, because
    *     the writer did not publish it
    * @param missing the row's entries whose events are missing but may still arrive
@@ -80,11 +81,14 @@ public record RowSelection(
     }
   }
 
-  /** Whether the reader needs to know the outcome of an entry of the next row. */
+  /**
+   * Whether the reader needs to know the outcome of an entry of the next row. It does not for a
+   * batch that it has begun to deliver, which must be stored, or for one that it awaits already.
+   */
   public boolean needs(long writerNr, LogRow row, int index) {
-    PositionInRow used = positions.positionInRow();
+    PositionInRow resumed = positions.positionInRow();
     return filter.selects(row.entries().get(index))
-        && (used == null || index > used.entry())
+        && (resumed == null || index > resumed.entry())
         && !isAwaited(writerNr, row, index);
   }
 
@@ -99,6 +103,8 @@ public record RowSelection(
     long writerNr = logs.numberOf(taken.writer());
     List<SelectedEntry> wanted = selectEntries(taken, writerNr);
     PositionInRow resumed = positions.positionInRow();
+    // An offset within the row is made of "before" and a PositionInRow. If the lists of awaited
+    // entries or decided rows change within the row, "atEntries" replaces "before" for each entry.
     LogPositions before = wanted.isEmpty() ? null : positions.current();
     Map<Integer, LogPositions> atEntries =
         isDecided || !relogged.isEmpty()
@@ -113,6 +119,7 @@ public record RowSelection(
           Quantity.FEED_DELAY,
           Math.max(0, clocks.wall().millis() - taken.row().loggedAt().toEpochMilli()));
     }
+    // A reader that has resumed in this row without the flag may have an incomplete awaited list.
     boolean keepsAwaited =
         !taken.row().adopted().isEmpty() && (resumed == null || resumed.keepsAwaited());
     SelectedEntry last = wanted.get(wanted.size() - 1);
@@ -126,9 +133,9 @@ public record RowSelection(
             atEntries.getOrDefault(last.index(), before).at(lastEvent));
     WantedRow.Offsets withinRow =
         (selected, sequenceNr) -> {
-          PositionInRow used =
+          PositionInRow inRow =
               new PositionInRow(writerNr, selected.index(), sequenceNr, keepsAwaited);
-          return FeedPosition.of(atEntries.getOrDefault(selected.index(), before).at(used))
+          return FeedPosition.of(atEntries.getOrDefault(selected.index(), before).at(inRow))
               .in(storeId);
         };
     return Optional.of(new WantedRow(withinRow, after, wanted, countCopies(taken, wanted)));
@@ -167,14 +174,14 @@ public record RowSelection(
   }
 
   private List<SelectedEntry> selectEntries(Taken taken, long writerNr) {
-    PositionInRow used = positions.positionInRow();
+    PositionInRow resumed = positions.positionInRow();
     List<SelectedEntry> wanted = new ArrayList<>();
     taken.forEach(
         (entry, index) -> {
           long from = entry.firstSequenceNr();
-          if (used != null && index <= used.entry()) {
-            // The reader resumes within this row: skip earlier entries, and the used events.
-            from = index < used.entry() ? Long.MAX_VALUE : used.sequenceNr() + 1;
+          if (resumed != null && index <= resumed.entry()) {
+            // The reader resumes within this row: skip earlier entries, and the delivered events.
+            from = index < resumed.entry() ? Long.MAX_VALUE : resumed.sequenceNr() + 1;
           }
           if (!isAwaited(writerNr, taken.row(), index) && filter.wants(entry, from)) {
             wanted.add(new SelectedEntry(entry, index, from));

@@ -106,7 +106,18 @@ public record StartingPoint(
   }
 
   /**
-   * Whether an entry's event is missing but cannot be ruled out, so that the reader must await it.
+   * Whether the reader must await an entry's event. Only a single event can be missing, because a
+   * larger batch is stored before it is logged. The verdict decides:
+   *
+   * <ul>
+   *   <li>{@code VALID} or {@code VOID}: no. The event is stored, or will never be acknowledged
+   *       through this entry.
+   *   <li>{@code IN_DOUBT} or {@code UNREVOKED}: yes. A takeover is unfinished, or Cassandra has
+   *       refused the write that would rule the event out.
+   *   <li>{@code MISSING}: this method calls itself to ask again. {@link EntryVerdicts} delays each
+   *       retry, and after a few seconds revokes the writer's ownership of the stream. The verdict
+   *       is then one of the others, which ends the recursion.
+   * </ul>
    */
   private CompletionStage<Boolean> mustAwait(
       UUID writer, LogRow row, int index, EntryVerdicts verdicts) {
@@ -121,12 +132,11 @@ public record StartingPoint(
                 batch.isPresent()
                     ? completedFuture(Verdict.VALID)
                     : verdicts.decide(writer, row, index))
-        // A missing event may still arrive. Each repeat is delayed, and finally revokes the writer.
         .thenCompose(
             verdict ->
                 verdict == Verdict.MISSING
                     ? mustAwait(writer, row, index, verdicts)
-                    : completedFuture(!verdict.isFinal())) // A takeover runs, or revoking failed.
+                    : completedFuture(!verdict.isFinal()))
         // Damage stops only the readers of that stream.
         .exceptionallyCompose(
             failure ->
@@ -136,8 +146,15 @@ public record StartingPoint(
   }
 
   /**
-   * The open rows before an end. Each row says, in {@code settledTo}, where the open ones begin. If
-   * row 9 says 7, this reads again from 7. Retention has deleted the rows before {@code firstKept}.
+   * The open rows before {@code end}: those with entries whose outcomes no row has published. Each
+   * row says in {@code settledTo} where the open ones begin, so the search starts at the last row.
+   *
+   * <p>Say {@code end} is 10, and row 9 has {@code settledTo} 7. This method then reads again from
+   * 7, and returns rows 7–9. If a row 10 with {@code settledTo} 10 has arrived, it returns none.
+   *
+   * @param from the first row to read. The read continues to the log's present end
+   * @param firstKept the search never goes back before this row, because it has found an earlier
+   *     one deleted
    */
   private CompletionStage<List<LogRow>> readOpen(UUID writer, long from, long end, long firstKept) {
     return readFrom(writer, from, new ArrayList<>())

@@ -16,6 +16,10 @@ import java.util.Optional;
  *     counts
  * @param refusesSkipping whether a reset that might skip events must be forced
  * @param allowsQuickTakeover whether an instance may move while its former node may still run it
+ * @param positionLog keeps the instances' positions outside the subscription, for a handler that
+ *     must not get old events again after a reset, such as a process manager
+ * @param deferredEvents the events that the handler has stored to finish them later. {@code
+ *     awaitHandled} waits for them, too
  * @param checkpointEvents overrides the node's setting {@code checkpoint-events}
  */
 public record EventConsumer(

@@ -29,7 +29,9 @@ import java.util.concurrent.CompletionStage;
  * @param transactional the same handler, if it stores the offset in its own transactions
  * @param policy what to do with an event that keeps failing
  * @param calls runs the calls, and times them out
- * @param payloadType the handler gets no events of other known types
+ * @param payloadType the class of the payloads that the handler takes; it gets no events of other
+ *     known types. The default is {@code Object}, but a {@link LedgerStore}, the transactional
+ *     handler of a read model in SQL, names its own class
  * @param erasures the callback for erased personal data, if the application has set one
  */
 public record EventHandling(

@@ -264,8 +264,9 @@ final class EventSteps {
       return Stages.oneByOne(ownRows, row -> rows.rowsOf(row).thenCompose(this::removeAsOwner))
           .thenCompose(removed -> decide(event, offer, /* receipt= */ Optional.empty()));
     }
-    // Here a delayed transaction may still move that offset past the event. So the rows are removed
-    // only after the handler's transaction has committed a receipt for the event.
+    // Here a transaction that was given up, or a previous owner's, may still move that offset past
+    // the event, which would be lost without its rows. So they are removed only after the handler
+    // has committed the event with a receipt: a note in its offset that the event is applied.
     ParkedEvent row = ownRows.get(0);
     OptionalInt part = ownRows.size() == 1 ? row.part() : OptionalInt.empty();
     return decide(event, offer, Optional.of(new Receipt(row.streamId(), row.version(), part)));
@@ -424,6 +425,8 @@ final class EventSteps {
           ? new InstanceInput.Passed(events, /* isParked= */ false)
           : OUTDATED;
     }
+    // If the failure names an event of the batch, the events before it are handled. If it names the
+    // first one, it counts as a failure of that event alone.
     if (!Backlog.isSingle(events)
         && refused.cause() instanceof HandlerException failure
         && failure.failedIndex().isPresent()) {

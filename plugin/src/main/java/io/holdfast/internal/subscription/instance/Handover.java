@@ -37,15 +37,24 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
   private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
 
   /**
-   * Proceeds until it must wait. In this class, {@code old} is the definition before the change.
+   * Proceeds until it must wait.
+   *
+   * <p>Until step 3, the stored definition has the old generation and the old number of instances,
+   * and names the new number in {@code nextInstances}. The other methods call it {@code old}.
+   *
+   * @param known that definition as the instance last saw it. It is read again, because the
+   *     handover may have ended since
+   * @param reported the instance's own offset
    */
-  CompletionStage<InstanceInput> next(Subscription old, FeedOffset reported) {
-    return local.read().thenCompose(now -> now.isHandoverOf(old) ? goOn(now, reported) : end());
+  CompletionStage<InstanceInput> next(Subscription known, FeedOffset reported) {
+    return local
+        .read()
+        .thenCompose(stored -> stored.isHandoverOf(known) ? goOn(stored, reported) : end());
   }
 
   /** The handover is complete or withdrawn. The read refreshes this node's cached definition. */
   private CompletionStage<InstanceInput> end() {
-    return local.read().thenApply(now -> Signal.HANDED_OVER);
+    return local.read().thenApply(stored -> Signal.HANDED_OVER);
   }
 
   private CompletionStage<InstanceInput> goOn(Subscription old, FeedOffset reported) {

@@ -80,6 +80,7 @@ record InstanceMachine(
   /** A batch that was halved after a failure grows by a sixteenth with each success. */
   private static final int GROWTH_DIVISOR = 16;
 
+  /** Replaces a step's {@code overdueAt} once the status shows it as hanging. It is never due. */
   private static final Instant ALREADY_OVERDUE = Instant.MAX;
 
   record Transition(InstanceState state, List<Effect> effects) {}
@@ -497,7 +498,7 @@ record InstanceMachine(
       if (isStopping || isLeaving() || (desired != null && changesInstances(desired))) {
         leave();
       } else if (desired != null && !desired.isEquivalent(requireNonNull(activeDesired))) {
-        adopt(desired);
+        switchTo(desired);
         work(desired);
       } else if (phase instanceof Idle && desired == null) {
         begin(new Effect.Take());
@@ -542,7 +543,8 @@ record InstanceMachine(
       }
     }
 
-    private void adopt(DesiredState desired) {
+    /** Acts on a new desired state. After a reset, the offset moves to the new beginning. */
+    private void switchTo(DesiredState desired) {
       closeFeed();
       activeDesired = desired;
       phase = new Idle();

@@ -56,9 +56,9 @@ public final class InstanceRunner implements InstanceControl {
   private final Consumer<Boolean> onEnd;
   private final InstanceMachine machine;
   private final EventSteps steps;
-  private final Optional<PositionSteps> positions;
+  private final Optional<PositionSteps> positions; // Present if there is a PositionLog.
   private final Handover handover;
-  private final OperatorSkips skips;
+  private final OperatorSkips skips; // An operator's requests to park the blocking event.
   private final HandledQuestions questions; // The waiting calls of awaitHandled.
   private final InstanceWatch watch; // Only for meters, health problems and the log.
   private final Map<Signal, EventLoop.Timer> timers = new EnumMap<>(Signal.class);
