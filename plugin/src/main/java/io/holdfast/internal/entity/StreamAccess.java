@@ -80,7 +80,6 @@ final class StreamAccess {
   /** Whether requests are refused because joining took too long. A late join lets them wait. */
   private volatile boolean isJoinOverdue;
 
-
   private final SystemEnd systemEnd = new SystemEnd();
 
   /** Whether the shutdown has begun. Access may still be open, through another host. */

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link Taken} is a row that has left the {@link LogMerge}, with the indexes of the entries
  * to skip ({@code voided}). This class adds the duplicates to those indexes.
  *
- * <p>Finding them is usually immediate. If it needs reads, the row is held here, and the cursor must take
- * no further rows until {@link #passHeld} succeeds. Not thread-safe.
+ * <p>Finding them is usually immediate. If it needs reads, the row is held here, and the cursor
+ * must take no further rows until {@link #passHeld} succeeds. Not thread-safe.
  */
 final class TakenRows {
   /**
@@ -69,7 +69,8 @@ final class TakenRows {
     PositionInRow resumed = selection.positions().positionInRow();
     if (resumed != null && taken.voided().contains(resumed.entry())) {
       // The reader has already delivered events of this batch, so it is stored, even if its writer
-      // voided the entry. The reader thus decides the outcome itself, and must remember that in case
+      // voided the entry. The reader thus decides the outcome itself, and must remember that in
+      // case
       // the batch is logged again.
       Set<Integer> others = new HashSet<>(taken.voided());
       others.remove(resumed.entry());

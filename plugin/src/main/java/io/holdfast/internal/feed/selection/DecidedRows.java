@@ -32,8 +32,9 @@ import java.util.stream.IntStream;
  * streams, and delivers them. Those batches may later be logged again: by that writer if it wakes,
  * or by the stream's next owner.
  *
- * <p>This class remembers them. Here, a row is "decided" by the reader, and not by a later row. The reader's offsets list their {@linkplain DecidedRow rows}, too,
- * until {@link OffsetPruning} finds that the logs alone reveal the duplicates. Not thread-safe.
+ * <p>This class remembers them. Here, a row is "decided" by the reader, and not by a later row. The
+ * reader's offsets list their {@linkplain DecidedRow rows}, too, until {@link OffsetPruning} finds
+ * that the logs alone reveal the duplicates. Not thread-safe.
  */
 public final class DecidedRows {
   /** One row. The keys of its maps are the indexes of entries. */
@@ -88,9 +89,7 @@ public final class DecidedRows {
                 .thenCompose(found -> found ? completedFuture(null) : readPointers(row)));
   }
 
-  /**
-   * Adds the rows of a reader with a narrower filter. Make no other call meanwhile.
-   */
+  /** Adds the rows of a reader with a narrower filter. Make no other call meanwhile. */
   public CompletionStage<Void> join(List<DecidedRow> named, Predicate<LogEntry> theirFilter) {
     return Stages.oneByOne(named, row -> read(row, theirFilter));
   }
@@ -107,7 +106,9 @@ public final class DecidedRows {
             found -> {
               for (LogRow row : found) {
                 IntStream.range(0, row.entries().size())
-                    .filter(index -> named.includes(index) && theirFilter.test(row.entries().get(index)))
+                    .filter(
+                        index ->
+                            named.includes(index) && theirFilter.test(row.entries().get(index)))
                     .forEach(index -> add(named.last().writer(), row, index));
               }
               return !found.isEmpty();

@@ -51,7 +51,8 @@ public final class Repeats {
 
   /**
    * The number of the last writer at the reader's start; 0 if it starts at the beginning. The
-   * reader meets all adoptions of later writers' batches in this run, so it needs no pointers there.
+   * reader meets all adoptions of later writers' batches in this run, so it needs no pointers
+   * there.
    */
   private final long lastEarlierWriter;
 
@@ -96,7 +97,8 @@ public final class Repeats {
             adopted.add(BatchPointer.keyOf(entry));
           }
           if (resumed != null && index <= resumed.entry()) {
-            return; // The reader resumes in or after this batch. RowSelection skips what it has had.
+            return; // The reader resumes in or after this batch. RowSelection skips what it has
+            // had.
           }
           if (!selection.filter().mayBeNew(entry)) {
             return; // The filter remembers the batch from this run, and drops it without a read.
