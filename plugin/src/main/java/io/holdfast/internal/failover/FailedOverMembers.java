@@ -20,6 +20,8 @@ public final class FailedOverMembers {
   private FailedOverMembers() {}
 
   /**
+   * The members of one store, as an actor system sees them.
+   *
    * @param store the path of the store's sections in the configuration
    */
   public static FailedOverMembers of(ActorSystem<?> system, String store) {
