@@ -413,7 +413,8 @@ class ProceduresTest {
   /** "east" misses rows that arrive before it knows their table. */
   private void grantAndRepair() throws Exception {
     datacenters.awaitOneSchema();
-    datacenters.cql(new Steps("operations/deploying.md", "## Security").last());
+    String setup = new Steps("operations/deploying.md", "### 2. Prepare the databases").last();
+    datacenters.cql(setup.substring(setup.indexOf("GRANT")).replace("orders", "shop"));
     datacenters.nodetool.repair(west, "shop");
   }
 
