@@ -8,6 +8,7 @@ import io.holdfast.benchmarks.harness.Worker;
 import io.holdfast.benchmarks.harness.WorkerProcess;
 import io.holdfast.benchmarks.harness.Workers;
 import io.holdfast.benchmarks.week.WeekEntry.Kind;
+import io.holdfast.internal.subscription.control.ManagerNames;
 import io.holdfast.test.FreePort;
 import io.holdfast.test.Patience;
 import java.io.IOException;
@@ -15,12 +16,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /**
  * The processes of {@code ./benchmark week}, and what happens to them. A step that fails throws.
@@ -50,11 +53,22 @@ final class Week implements AutoCloseable {
   /** The process of the bare driver and the peer. */
   private final WeekCaller control;
 
+  /** The ports of all application nodes, in the order of their starts. */
+  private final List<Integer> ports;
+
+  /** At the failovers, the first manager runs on the oldest node, and the second on the next. */
+  private final List<String> managers;
+
   private int applicationNumber;
 
   /** Starts Cassandra, and then the bare driver and the peer, which create their tables. */
-  Week(Path folder) throws Exception {
+  Week(Path folder, Set<WeekEvent> events) throws Exception {
     this.folder = folder;
+    int replaced = events.contains(WeekEvent.DEPLOY) ? 3 : 0;
+    int started = replaced + (events.contains(WeekEvent.SCALE_OUT) ? 4 : 3);
+    ports = Stream.generate(() -> FreePort.on("127.0.0.1")).distinct().limit(started).toList();
+    List<String> last = ports.stream().skip(replaced).map(WeekApplication::address).toList();
+    managers = last.stream().limit(2).map(node -> ManagerNames.on(node, Set.copyOf(last))).toList();
     cassandra = new WeekCassandra(folder);
     try {
       WeekControl.Start start = new WeekControl.Start(process("control", 0, List.of()));
@@ -106,6 +120,7 @@ final class Week implements AutoCloseable {
       case FREEZE_APPLICATION -> freezeApplication();
       case KILL_APPLICATION -> {
         Node oldest = applications.remove(0);
+        requireInstances(oldest, managers.get(0));
         oldest.calls().steady(false);
         oldest.worker().kill();
         Thread.sleep(10_000);
@@ -145,11 +160,11 @@ final class Week implements AutoCloseable {
   }
 
   private Node launchApplication() throws IOException {
-    int port = FreePort.on("127.0.0.1");
+    int port = ports.get(applicationNumber);
     List<Integer> seeds =
         applications.isEmpty() ? List.of(port) : applications.stream().map(Node::port).toList();
     String name = "app-" + ++applicationNumber;
-    WeekApplication.Start start = new WeekApplication.Start(process(name, port, seeds));
+    WeekApplication.Start start = new WeekApplication.Start(process(name, port, seeds), managers);
     return new Node(name, port, launch(name, "lib", WeekNode.class, start));
   }
 
@@ -241,12 +256,24 @@ final class Week implements AutoCloseable {
   /** The node returns before the split brain resolver would remove it. */
   private void freezeApplication() throws Exception {
     Node frozen = applications.get(1);
+    requireInstances(frozen, managers.get(1));
     frozen.calls().steady(false);
     frozen.worker().process().freeze();
     Thread.sleep(10_000);
     frozen.worker().process().resume();
     Thread.sleep(3_000);
     frozen.calls().steady(true);
+  }
+
+  /** The waits of a failover mean nothing unless its node has work that must move. */
+  private static void requireInstances(Node node, String manager) throws Exception {
+    List<String> running = node.calls().instances();
+    if (!running.contains(manager + ".process/0")
+        || running.stream().noneMatch(instance -> instance.startsWith(WeekConsumers.QUICK))) {
+      throw new IllegalStateException(
+          "%s must run %s and %s, but runs %s"
+              .formatted(node.name(), manager, WeekConsumers.QUICK, running));
+    }
   }
 
   @Override

@@ -6,6 +6,8 @@ import static java.util.stream.Collectors.joining;
 import io.holdfast.benchmarks.harness.Worker;
 import io.holdfast.benchmarks.subject.HoldfastNode;
 import io.holdfast.benchmarks.subject.WriterSystem;
+import io.holdfast.benchmarks.week.WeekConsumers.Due;
+import io.holdfast.benchmarks.week.WeekConsumers.Fired;
 import io.holdfast.benchmarks.week.WeekEntry.Kind;
 import io.holdfast.benchmarks.week.WeekLoad.Sent;
 import io.holdfast.eventstore.AppendBatchInput;
@@ -18,13 +20,10 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StreamDecider;
-import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.workflows.WorkflowEvent;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -67,29 +66,20 @@ public final class WeekApplication implements WeekNode {
   private final EventStore store;
   private final WeekLoad load;
   private final WeekActors actors;
-  private final DurableSubscription subscription;
+  private final WeekConsumers consumers;
 
-  private WeekApplication(WeekLoad.Start start) throws IOException {
+  private WeekApplication(WeekLoad.Start start, List<String> managers) throws IOException {
     name = start.name();
     load = new WeekLoad(start);
     node = WriterSystem.start(start.cassandra(), "week", settings(start));
-    store = EventStore.of(node.system(), Noted.class);
+    store = EventStore.of(node.system(), Noted.class, WorkflowEvent.class, Due.class, Fired.class);
     actors = new WeekActors(node.system(), load, name, Kind.STOPPED_ACTOR);
-    subscription =
-        DurableSubscription.named("week")
-            .onFailure(FailurePolicy.parkEvent())
-            .start(
-                store,
-                delivered -> {
-                  List<String> events = List.of(nameOf(delivered.event()));
-                  load.write(Kind.DELIVERY, System.currentTimeMillis(), null, events);
-                  return CompletableFuture.completedFuture(true);
-                });
+    consumers = new WeekConsumers(store, load, managers);
     CommandService<String, Long, Noted> commands =
         CommandService.of(store, new Notes(), Noted.class);
     Random random = new Random(name.hashCode());
-    load.add(Kind.APPEND, 5, call -> append("Order|" + random.nextInt(STREAMS)));
-    load.add(Kind.NEW_STREAM, 1, call -> append("New|%s-%s".formatted(name, call)));
+    load.add(Kind.APPEND, 4, call -> append("Order|" + random.nextInt(STREAMS)));
+    load.add(Kind.NEW_STREAM, managers.size(), call -> append("%s|%s-%s".formatted(managers.get(call % managers.size()), name, call)));
     load.add(Kind.CONTENDED_APPEND, 0, call -> append("Hot|" + call % CONTENDED_STREAMS));
     ReadStreamOptions latest = ReadStreamOptions.all().reversed().limit(10);
     load.add(
@@ -110,10 +100,10 @@ public final class WeekApplication implements WeekNode {
     load.add(Kind.DURABLE_STATE, 2, actors::writeState);
   }
 
-  record Start(WeekLoad.Start process) implements Worker<WeekNode> {
+  record Start(WeekLoad.Start process, List<String> managers) implements Worker<WeekNode> {
     @Override
     public WeekNode start() throws IOException {
-      return new WeekApplication(process);
+      return new WeekApplication(process, managers);
     }
   }
 
@@ -138,11 +128,15 @@ public final class WeekApplication implements WeekNode {
                 start.cassandra().replicas(),
                 start.port(),
                 start.seeds().stream()
-                    .map(port -> "\"pekko://week@127.0.0.1:%s\"".formatted(port))
+                    .map(port -> "\"%s\"".formatted(address(port)))
                     .collect(joining(", ")));
   }
 
-  private static String nameOf(StreamDomainEvent<?> event) {
+  static String address(int port) {
+    return "pekko://week@127.0.0.1:" + port;
+  }
+
+  static String nameOf(StreamDomainEvent<?> event) {
     return event.payloadAs(Noted.class).name();
   }
 
@@ -179,6 +173,11 @@ public final class WeekApplication implements WeekNode {
   }
 
   @Override
+  public List<String> instances() {
+    return consumers.instances();
+  }
+
+  @Override
   public void steady(boolean on) throws Exception {
     load.steady(on);
   }
@@ -205,7 +204,7 @@ public final class WeekApplication implements WeekNode {
 
   @Override
   public WeekReport.Found inspect(List<String> streams) {
-    Blocking.await(subscription.awaitCaughtUp(Duration.ofMinutes(1)));
+    consumers.awaitDeliveries();
     return new WeekReport.Found(
         all(Source.from(streams).flatMapMerge(16, this::eventsOf)),
         all(

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "week",
     description =
-        "What callers notice of pauses, restarts, changed tables and deployments, beside the bare driver and the peer. Exits with 1 if a call has failed or was slow.",
+        "What callers notice of pauses, restarts, changed tables and deployments, beside the bare driver and the peer. Exits with 1 if a call has failed or was slow, or an instance has moved without a cause.",
     mixinStandardHelpOptions = true)
 public final class WeekCommand implements Callable<Integer> {
   private static final int MAX_PRINTED = 100;
@@ -70,8 +70,8 @@ public final class WeekCommand implements Callable<Integer> {
                 report.acknowledged().size())
             : "The goal does not hold:\n- " + String.join("\n- ", misses);
     String text =
-        "%s\n%s\n\nFailover, which does not count for the goal:\n\n%s"
-            .formatted(report.table(false), verdict, report.table(true));
+        "%s\n%s\n\nFailover, which does not count for the goal:\n\n%s\n%s"
+            .formatted(report.table(false), verdict, report.table(true), report.waits());
     Files.writeString(folder.resolve("report.md"), text);
     System.out.printf("%n%s", text);
     return misses.isEmpty() ? 0 : 1;
@@ -80,12 +80,12 @@ public final class WeekCommand implements Callable<Integer> {
   private void run(Path folder) throws Exception {
     Set<WeekEvent> events = EnumSet.of(WeekEvent.FIRST_START);
     events.addAll(selected);
-    try (Week week = new Week(folder)) {
+    try (Week week = new Week(folder, events)) {
       perform(week, events.stream().filter(event -> !event.isFailover()).toList());
       System.out.println(WeekReport.time(System.currentTimeMillis()) + " reading all events");
       List<String> sent =
           entries(folder).stream()
-              .filter(entry -> entry.kind().subject == Subject.HOLDFAST)
+              .filter(entry -> entry.kind().subject == Subject.HOLDFAST && entry.kind().isCall())
               .flatMap(entry -> entry.events().stream())
               .toList();
       found = week.inspect(sent.stream().map(WeekEntry::streamOf).distinct().toList());
@@ -117,6 +117,7 @@ public final class WeekCommand implements Callable<Integer> {
           100 * machine.getCpuLoad());
     }
     week.load(false);
+    Thread.sleep(3_000); // The last deadlines fire.
   }
 
   private static List<WeekEntry> entries(Path folder) throws IOException {

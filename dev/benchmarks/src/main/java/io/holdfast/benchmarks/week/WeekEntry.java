@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of {@code ./benchmark week}, the stop of an actor, or a delivery.
+ * A call of {@code ./benchmark week}, the stop of an actor, a delivery, a deadline, or the start of an instance.
  *
- * @param at when the call was due, in milliseconds since 1970
+ * @param at when the call or the deadline was due, in milliseconds since 1970
  * @param millis from then to the answer
  * @param failure {@code null} if the call has succeeded
- * @param events those that the call has sent or that were delivered, as {@code stream/name}
+ * @param events those that the call has sent or that were delivered, as {@code stream/name}; for the start of an instance, {@code subscription/number}
  */
 record WeekEntry(
     long at, String node, Kind kind, long millis, @Nullable String failure, List<String> events) {
@@ -36,6 +36,11 @@ record WeekEntry(
     DURABLE_STATE(Subject.HOLDFAST),
     STOPPED_ACTOR(Subject.HOLDFAST),
     DELIVERY(Subject.HOLDFAST),
+    /** Lasts from the event's timestamp to its delivery. */
+    QUICK_DELIVERY(Subject.HOLDFAST),
+    /** Names the event of the {@link #NEW_STREAM} that has set it. */
+    DEADLINE(Subject.HOLDFAST),
+    INSTANCE_START(Subject.HOLDFAST),
     DRIVER_WRITE(Subject.DRIVER),
     DRIVER_READ(Subject.DRIVER),
     DRIVER_CONDITIONAL(Subject.DRIVER_CONDITIONAL),
@@ -54,7 +59,10 @@ record WeekEntry(
     }
 
     boolean isCall() {
-      return !isStop() && this != DELIVERY;
+      return switch (this) {
+        case DELIVERY, QUICK_DELIVERY, DEADLINE, INSTANCE_START -> false;
+        default -> !isStop();
+      };
     }
 
     /** Whether its duration counts. No caller waits for {@code ready()}. */

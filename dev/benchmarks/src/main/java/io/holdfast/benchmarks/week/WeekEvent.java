@@ -29,4 +29,9 @@ enum WeekEvent {
   boolean isFailover() {
     return this == FREEZE_APPLICATION || this == KILL_APPLICATION;
   }
+
+  /** Whether an application node starts, stops or fails, so that instances may move. */
+  boolean changesApplications() {
+    return this == FIRST_START || this == DEPLOY || this == SCALE_OUT || isFailover();
+  }
 }

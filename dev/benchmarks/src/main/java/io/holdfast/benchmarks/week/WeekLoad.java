@@ -170,8 +170,12 @@ final class WeekLoad implements WeekCaller {
             });
   }
 
-  synchronized void write(Kind kind, long at, @Nullable String failure, List<String> names) {
-    long millis = System.currentTimeMillis() - at;
+  void write(Kind kind, long at, @Nullable String failure, List<String> names) {
+    write(kind, at, System.currentTimeMillis(), failure, names);
+  }
+
+  synchronized void write(Kind kind, long at, long end, @Nullable String failure, List<String> names) {
+    long millis = end - at;
     try {
       file.write(json.writeValueAsString(new WeekEntry(at, node, kind, millis, failure, names)));
       file.write('\n');

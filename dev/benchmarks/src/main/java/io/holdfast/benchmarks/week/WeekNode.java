@@ -11,6 +11,9 @@ interface WeekNode extends WeekCaller {
   /** Lets the next starts of actors recover those of a process that has stopped. */
   void inherit(String from) throws Exception;
 
+  /** The instances that run on this node, as {@code subscription/number}. */
+  List<String> instances() throws Exception;
+
   /** Waits for the subscription, and then reads the streams, and the feed of the actors. */
   WeekReport.Found inspect(List<String> streams) throws Exception;
 }

@@ -116,6 +116,71 @@ final class WeekReport {
         slowest(event, subject) / 1e3);
   }
 
+  /** A Markdown table of the longest waits without a fault, and in the failovers. */
+  String waits() {
+    StringBuilder table =
+        new StringBuilder(
+            """
+            | longest wait | append | event for a subscription | deadline |
+            |---|---:|---:|---:|
+            """);
+    Set<Kind> appends = Set.of(Kind.APPEND, Kind.NEW_STREAM);
+    for (WeekEvent event : byEvent.keySet()) {
+      if (event == WeekEvent.QUIET || event.isFailover()) {
+        table.append(
+            "| %s | %s | %s | %s |\n"
+                .formatted(
+                    event.title,
+                    longest(ofKinds(event, appends).map(WeekEntry::millis)),
+                    longestWait(event, Kind.QUICK_DELIVERY, appends),
+                    longestWait(event, Kind.DEADLINE, Set.of(Kind.NEW_STREAM))));
+      }
+    }
+    return table.toString();
+  }
+
+  private Stream<WeekEntry> ofKinds(WeekEvent event, Set<Kind> kinds) {
+    return of(event, Subject.HOLDFAST).filter(entry -> kinds.contains(entry.kind()));
+  }
+
+  private static String longest(Stream<Long> millis) {
+    return String.format(Locale.ROOT, "%.2f s", millis.max(Long::compare).orElse(0L) / 1e3);
+  }
+
+  /**
+   * Repeats do not count.
+   *
+   * @param causes the calls whose events must each have an entry of that kind
+   */
+  private String longestWait(WeekEvent event, Kind kind, Set<Kind> causes) {
+    Map<List<String>, Long> first = new HashMap<>();
+    byEvent.keySet().stream()
+        .flatMap(any -> ofKinds(any, Set.of(kind)))
+        .forEach(entry -> first.merge(entry.events(), entry.millis(), Math::min));
+    long missing =
+        ofKinds(event, causes)
+            .filter(call -> call.failure() == null && !first.containsKey(call.events()))
+            .count();
+    return longest(ofKinds(event, Set.of(kind)).map(entry -> first.getOrDefault(entry.events(), 0L)))
+        + (missing == 0 ? "" : ", and %s still waiting".formatted(missing));
+  }
+
+  /** A line for each instance that has changed its node although no application node has. */
+  private List<String> needlessMoves() {
+    List<String> moves = new ArrayList<>();
+    Map<String, String> nodes = new HashMap<>();
+    for (WeekEvent event : byEvent.keySet()) {
+      for (WeekEntry start : ofKinds(event, Set.of(Kind.INSTANCE_START)).toList()) {
+        String instance = start.events().get(0);
+        String previous = nodes.put(instance, start.node());
+        if (previous != null && !previous.equals(start.node()) && !event.changesApplications()) {
+          moves.add("%s: %s has moved from %s to %s".formatted(event, instance, previous, start.node()));
+        }
+      }
+    }
+    return moves;
+  }
+
   /** A line for each failed call, stopped actor and slow call of a subject. */
   List<String> incidents(Subject subject) {
     List<String> lines = new ArrayList<>();
@@ -159,7 +224,7 @@ final class WeekReport {
 
   /** The reasons why the goal does not hold; empty if it holds. */
   List<String> misses() {
-    List<String> misses = new ArrayList<>();
+    List<String> misses = new ArrayList<>(needlessMoves());
     for (WeekEvent event : counted().toList()) {
       List<WeekEntry> own = of(event, Subject.HOLDFAST).toList();
       long failed = own.stream().filter(WeekReport::isFailedCall).count();

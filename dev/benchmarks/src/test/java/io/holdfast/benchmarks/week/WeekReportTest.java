@@ -74,6 +74,41 @@ class WeekReportTest {
   }
 
   @Test
+  void showsTheWaitsOfFirstDeliveriesAndDeadlinesBesideThoseOfAppends() {
+    beginnings.put(-100L, WeekEvent.QUIET);
+    add(-9, Kind.NEW_STREAM, 20, null, "Timer|1/c");
+    add(-8, Kind.QUICK_DELIVERY, 30, null, "Timer|1/c");
+    add(-8, Kind.QUICK_DELIVERY, 9_000, null, "Timer|1/c");
+    add(-7, Kind.DEADLINE, 200, null, "Timer|1/c");
+    add(201, Kind.NEW_STREAM, 3_000, null, "Timer|2/d");
+    add(202, Kind.READ, 8_000, null);
+    add(203, Kind.QUICK_DELIVERY, 4_000, null, "Timer|2/d");
+    add(204, Kind.DEADLINE, 5_000, null, "Timer|2/d");
+    add(205, Kind.NEW_STREAM, 10, null, "Timer|3/e");
+    add(206, Kind.QUICK_DELIVERY, 10, null, "Timer|3/e");
+
+    assertThat(report().waits().lines().skip(2))
+        .containsExactly(
+            "| nothing | 0.02 s | 0.03 s | 0.20 s |",
+            "| `kill -9` of the oldest application node | 3.00 s | 4.00 s | 5.00 s, and 1 still waiting |");
+  }
+
+  @Test
+  void missesTheGoalIfAnInstanceMovesWhileNoApplicationNodeChanges() {
+    startInstance(4, "app-1", "quick/0");
+    startInstance(5, "app-2", "quick/1");
+    startInstance(103, "app-2", "quick/1");
+    startInstance(104, "app-3", "quick/0");
+    startInstance(201, "app-3", "quick/1");
+
+    assertThat(report().misses()).containsExactly("DRAIN: quick/0 has moved from app-1 to app-3");
+  }
+
+  private void startInstance(long at, String node, String instance) {
+    entries.add(new WeekEntry(at, node, Kind.INSTANCE_START, 0, null, List.of(instance)));
+  }
+
+  @Test
   void findsLostDoubledAndUndeliveredEvents() {
     Found found = new Found(List.of("Actor|1/b", "Actor|1/b"), List.of());
 
