@@ -1,26 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.chaos;
 
+import io.holdfast.chaos.app.DurableConsumers;
 import io.holdfast.chaos.checker.Fault;
 import io.holdfast.chaos.checker.Op;
 import io.holdfast.chaos.checker.RecordedHistory;
+import io.holdfast.chaos.checker.StreamHistory;
 import io.holdfast.chaos.history.HistoryRecord;
 import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
+import io.holdfast.chaos.history.Result;
 import io.holdfast.chaos.page.RunResult;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds in a history how long the streams of each broken application waited. */
+/** Finds in a history how long the streams of each broken application waited, and the subscription. */
 final class AffectedStreams {
   private static final long MILLI = 1_000_000;
 
   private final RecordedHistory history;
   private final Map<String, List<Op>> byClient;
+
+  /** For each append, from its acknowledgement to the subscription's first delivery. */
+  private final List<Wait> deliveries = new ArrayList<>();
 
   AffectedStreams(RecordedHistory history) {
     this.history = history;
@@ -29,6 +36,35 @@ final class AffectedStreams {
             .operations()
             .sorted(Comparator.comparingLong(Op::invokedAt))
             .collect(Collectors.groupingBy(Op::client));
+    history.streams().forEach(this::addDeliveries);
+  }
+
+  /** Leaves out appends that only a retry has acknowledged, since they may wait for a sweep. */
+  private void addDeliveries(StreamHistory stream) {
+    Map<Long, Long> firstAt = new HashMap<>();
+    stream.deliveries().values().stream()
+        .flatMap(List::stream)
+        .filter(delivered -> delivered.who().equals(DurableConsumers.SUBSCRIPTION))
+        .forEach(delivered -> firstAt.merge(delivered.version(), delivered.at(), Math::min));
+    for (Op op : stream.ops()) {
+      if (op.outcome() instanceof Outcome.Ok ok
+          && ok.result() instanceof Result.Appended appended
+          && !appended.already()) {
+        Long at = firstAt.get(appended.last());
+        if (at != null && at > op.completedAt()) {
+          deliveries.add(new Wait(op.completedAt(), at, /* answered= */ true));
+        }
+      }
+    }
+  }
+
+  /** The longest of the waits that overlap this time. It counts only from its beginning. */
+  private @Nullable Long subscriptionMillis(long from, long to) {
+    return deliveries.stream()
+        .filter(wait -> wait.from() <= to && wait.to() > from)
+        .map(wait -> (wait.to() - Math.max(from, wait.from())) / MILLI)
+        .max(Long::compare)
+        .orElse(null);
   }
 
   /** Returns {@code null} if nobody measured. */
@@ -58,8 +94,8 @@ final class AffectedStreams {
         later = wait.nanos() > later.nanos() ? wait : later;
       }
     }
-    List<String> overlaps =
-        new ArrayList<>(overlaps(fault, fault.from(), fault.from() + Math.max(append, read)));
+    long resumed = fault.from() + Math.max(append, read);
+    List<String> overlaps = new ArrayList<>(overlaps(fault, fault.from(), resumed));
     if (!probing.settled()) {
       overlaps.add("the recovery from an earlier fault");
     }
@@ -71,7 +107,7 @@ final class AffectedStreams {
         answered,
         overlaps,
         later.nanos() / MILLI,
-        overlaps(fault, later.from(), later.to()));
+        overlaps(fault, later.from(), later.to()), subscriptionMillis(fault.from(), resumed));
   }
 
   /** From a request to its acknowledgement, over all retries. */

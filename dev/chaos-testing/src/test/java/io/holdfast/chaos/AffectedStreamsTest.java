@@ -4,6 +4,7 @@ package io.holdfast.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.holdfast.chaos.app.DurableConsumers;
 import io.holdfast.chaos.checker.RecordedHistory;
 import io.holdfast.chaos.history.Consistency;
 import io.holdfast.chaos.history.Expected;
@@ -77,7 +78,23 @@ class AffectedStreamsTest {
     assertThat(waits().lines())
         .containsExactly(
             "  10 s  kill app-1 (oldest): appends 7.0 s, reads 5.0 s; later at most 3.0 s [overlaps restart cassandra-2]");
-    assertThat(waits().table()).endsWith("| `kill` | no | 1 | 1 | 7.0 s | 7.0 s | 3.0 s |\n");
+    assertThat(waits().table()).endsWith("| `kill` | no | 1 | 1 | 7.0 s | 7.0 s | 3.0 s | - |\n");
+  }
+
+  @Test
+  void theSubscriptionWaitsForFirstDeliveriesOfEventsFromBeforeTheStreamsResumed() throws IOException {
+    String name = DurableConsumers.SUBSCRIPTION;
+    records.add(new HistoryRecord.ConsumerStart(0, name, "subscription", "", 0));
+    fault("kill", "app-2", 10, 10, "probe");
+    append("probe", 10, 13, APPENDED);
+    append("before", 7, 8, APPENDED);
+    append("after", 20, 21, APPENDED);
+    records.add(new HistoryRecord.Delivery(15 * SECOND, name, "before", 1, "e"));
+    records.add(new HistoryRecord.Delivery(30 * SECOND, name, "before", 1, "e"));
+    records.add(new HistoryRecord.Delivery(40 * SECOND, name, "after", 1, "e"));
+
+    assertThat(waits().lines().get(0)).contains("appends 3.0 s, reads 0.0 s, subscription 5.0 s;");
+    assertThat(waits().table()).endsWith("| 3.0 s | 0.0 s | 5.0 s |\n");
   }
 
   @Test
@@ -96,8 +113,8 @@ class AffectedStreamsTest {
     assertThat(waits().table())
         .endsWith(
             """
-            | `freeze` | no | 1 | 0 | 5.0 s | 5.0 s | 0.0 s |
-            | `freeze` | yes | 1 | 1 | 30.0 s | over 30.0 s | 0.0 s |
+            | `freeze` | no | 1 | 0 | 5.0 s | 5.0 s | 0.0 s | - |
+            | `freeze` | yes | 1 | 1 | 30.0 s | over 30.0 s | 0.0 s | - |
             """);
   }
 }

@@ -50,6 +50,7 @@ public final class DurableConsumers {
     return DurableSubscription.named(SUBSCRIPTION)
         .instances(INSTANCES)
         .onFailure(FailurePolicy.parkEvent())
+        .allowQuickTakeover()
         .startInBatches(
             store,
             MOST_EVENTS,

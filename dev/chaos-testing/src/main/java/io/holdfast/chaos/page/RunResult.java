@@ -76,7 +76,10 @@ public record RunResult(
    * @param overlaps other faults during that wait
    * @param laterMillis the longest later wait for an answer, until the cluster had recovered
    * @param laterOverlaps other faults during that later wait
+   * @param subscriptionMillis the longest wait of an acknowledged event for the subscription that
+   *     takes over quickly; {@code null} if no event waited, and in results of earlier builds
    */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Affected(
       boolean oldest,
       int probes,
@@ -85,7 +88,7 @@ public record RunResult(
       boolean answered,
       List<String> overlaps,
       long laterMillis,
-      List<String> laterOverlaps) {
+      List<String> laterOverlaps, @Nullable Long subscriptionMillis) {
     /** Until all streams had taken appends and reads again. */
     public long millis() {
       return Math.max(appendMillis, readMillis);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** The waits of the streams of broken applications, as text. */
@@ -36,7 +37,7 @@ public final class Waits {
     Affected wait = requireNonNull(fault.affected());
     return String.format(
         Locale.ROOT,
-        "%4.0f s  %s %s%s%s%s: appends %s, reads %s%s%s; later at most %s%s",
+        "%4.0f s  %s %s%s%s%s: appends %s, reads %s%s%s%s; later at most %s%s",
         fault.fromSeconds(),
         fault.kind(),
         fault.where(),
@@ -51,6 +52,7 @@ public final class Waits {
         seconds(wait.appendMillis()),
         seconds(wait.readMillis()),
         wait.answered() ? "" : " OR MORE, a client gave up",
+        wait.subscriptionMillis() == null ? "" : ", subscription " + seconds(wait.subscriptionMillis()),
         during(wait.overlaps()),
         seconds(wait.laterMillis()),
         during(wait.laterOverlaps()));
@@ -83,8 +85,8 @@ public final class Waits {
     StringBuilder table =
         new StringBuilder(
             """
-            | fault | other faults meanwhile | times | of the oldest | median wait | longest wait | longest later wait |
-            |---|---|---:|---:|---:|---:|---:|
+            | fault | other faults meanwhile | times | of the oldest | median wait | longest wait | longest later wait | longest wait for the subscription |
+            |---|---|---:|---:|---:|---:|---:|---:|
             """);
     rows.forEach((name, waits) -> table.append(row(name, waits)));
     return table.toString();
@@ -101,7 +103,7 @@ public final class Waits {
 
   private static String row(String name, List<Affected> waits) {
     List<Long> sorted = waits.stream().map(Affected::millis).sorted().toList();
-    return "| %s | %s | %s | %s | %s%s | %s |\n"
+    return "| %s | %s | %s | %s | %s%s | %s | %s |\n"
         .formatted(
             name,
             waits.size(),
@@ -109,7 +111,8 @@ public final class Waits {
             seconds((sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2),
             waits.stream().allMatch(Affected::answered) ? "" : "over ",
             seconds(sorted.get(sorted.size() - 1)),
-            seconds(waits.stream().mapToLong(Affected::laterMillis).max().orElseThrow()));
+            seconds(waits.stream().mapToLong(Affected::laterMillis).max().orElseThrow()),
+            waits.stream().map(Affected::subscriptionMillis).filter(Objects::nonNull).max(Long::compare).map(Waits::seconds).orElse("-"));
   }
 
   private static String seconds(long millis) {
