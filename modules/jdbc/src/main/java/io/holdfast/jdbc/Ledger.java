@@ -107,7 +107,9 @@ record Ledger(Dialect dialect, String name) {
 
   /** Describes the sessions that have long locked offsets, and ends those of unresponsive nodes. */
   List<String> confrontHolders(WaitLimits limits) throws SQLException {
-    return dialect.confrontHolders(name, limits);
+    List<String> holders = dialect.confrontHolders(name, limits);
+    endTransactionsOfFailedOverNodes(); // A replay or a rebuild also locks other nodes' offsets.
+    return holders;
   }
 
   /** Frees the locks of unreachable nodes, without waiting until their sessions count as idle. */

@@ -144,7 +144,7 @@ class QuickTakeoverTest {
         addresses.stream()
             .map(node -> Placements.nameOn(node, Set.copyOf(addresses), "M", ".process"))
             .toList();
-    readModel = survivor.startReadModel(postgres.url(), "seats").subscription();
+    readModel = survivor.startReadModel(postgres.url()).subscription();
     workflows = survivor.startManagers(managers);
     for (Child child : List.of(oldest, youngest)) {
       child.run("start", postgres.url(), String.join(" ", managers));
@@ -188,6 +188,21 @@ class QuickTakeoverTest {
     cutOff(oldest);
     freeze(youngest);
     assertExact();
+  }
+
+  /** No instance of this read model moves, but the rebuild has locked its offset. */
+  @Test
+  void aNodeThatIsCutOffInARebuildLosesItsLocks() throws Exception {
+    String name =
+        Placements.nameOn(addresses.get(1), Set.copyOf(addresses.subList(0, 2)), "archive", "");
+    DurableSubscription archive = survivor.startArchive(name).subscription();
+    get(archive.awaitCaughtUp(Patience.LIMIT));
+    oldest.run("rebuild", name);
+
+    link(oldest, /* isUp= */ false);
+
+    awaitWork(/* seconds= */ 2);
+    get(archive.awaitCaughtUp(Patience.LIMIT));
   }
 
   private void kill(Child victim) throws Exception {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.readmodel;
 
+import io.holdfast.jdbc.JdbcHandler;
+import io.holdfast.jdbc.JdbcReadModelBuilder;
 import static io.holdfast.it.fixtures.Stages.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -61,15 +63,26 @@ final class TakeoverNode implements AutoCloseable {
     get(store.ready());
   }
 
-  JdbcReadModel startReadModel(String url, String name) {
+  JdbcReadModel startReadModel(String url) {
     pool.setJdbcUrl(url);
-    JdbcReadModel model =
-        JdbcReadModel.builder(pool, name)
-            .instances(4)
-            .build(store.streams("Booking", Booking.class), this::handle)
-            .start();
+    return start(JdbcReadModel.builder(pool, "seats").instances(4), this::handle);
+  }
+
+  /** A further read model, with one instance and no tables. */
+  JdbcReadModel startArchive(String name) {
+    return start(JdbcReadModel.builder(pool, name), (connection, event) -> {});
+  }
+
+  private JdbcReadModel start(
+      JdbcReadModelBuilder builder, JdbcHandler<StreamDomainEvent<Booking>> handler) {
+    JdbcReadModel model = builder.build(store.streams("Booking", Booking.class), handler).start();
     get(model.subscription().started());
     return model;
+  }
+
+  private static void holdUntil(CountDownLatch release) throws InterruptedException {
+    System.out.println(ANSWER + "holding");
+    release.await();
   }
 
   private void handle(Connection connection, StreamDomainEvent<?> event)
@@ -81,8 +94,7 @@ final class TakeoverNode implements AutoCloseable {
             .formatted(event.timestamp(), System.currentTimeMillis() - event.timestamp()));
     CountDownLatch release = hold.getAndSet(null);
     if (release != null) {
-      System.out.println(ANSWER + "holding");
-      release.await();
+      holdUntil(release);
     }
   }
 
@@ -124,7 +136,7 @@ final class TakeoverNode implements AutoCloseable {
       switch (words.get(0)) {
         case "join" -> node.join(words.get(1));
         case "start" -> {
-          node.startReadModel(words.get(1), "seats");
+          node.startReadModel(words.get(1));
           node.startManagers(words.subList(2, words.size()));
         }
         case "link" -> node.link(words.get(1), Boolean.parseBoolean(words.get(2)));
@@ -132,6 +144,12 @@ final class TakeoverNode implements AutoCloseable {
           release = new CountDownLatch(1);
           node.hold.set(release);
           continue; // The handler answers.
+        }
+        case "rebuild" -> {
+          var unused =
+              node.startArchive(words.get(1))
+                  .rebuild(connection -> holdUntil(new CountDownLatch(1)));
+          continue; // The callback answers.
         }
         case "release" -> release.countDown();
         default -> throw new IllegalArgumentException(line);
