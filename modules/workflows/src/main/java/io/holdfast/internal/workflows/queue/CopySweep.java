@@ -33,13 +33,16 @@ import java.util.stream.Collectors;
 /**
  * Deletes the {@link InputCopies} that have outlived their steps: because a node has crashed in
  * between, or because release 918bfe39 took the step, which deleted none. The node that fires the
- * deadlines finds their notes in the feed, when it takes over and then every ten minutes.
+ * deadlines finds their notes in the feed, soon after it takes over, and then every ten minutes.
  *
  * <p>A snapshot of the manager's start stream has the time before which no copy is left. Without
  * it, the sweep begins at the manager's start. Only one thread may call {@link #poll}.
  */
 public final class CopySweep {
   private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  /** A sweep reads up to a day of the feed, which must not hold up the deadlines of a takeover. */
+  private static final long FIRST_DELAY_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   /** The feed orders the events of different nodes only roughly by their times. */
   private static final long MARGIN_MILLIS = TimeUnit.MINUTES.toMillis(5);
@@ -55,7 +58,7 @@ public final class CopySweep {
   private final WarningSummary failures = new WarningSummary();
   private volatile long sweptMillis;
   private CompletableFuture<?> running = completedFuture(true);
-  private long nextNanos = System.nanoTime();
+  private long nextNanos = System.nanoTime() + FIRST_DELAY_NANOS;
 
   public CopySweep(Engine engine, Host host, LongSupplier nowMillis) {
     this.engine = engine;
