@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds in a history how long the streams of each broken application waited, and the subscription. */
+/**
+ * Finds in a history how long the streams of each broken application waited, and the subscription.
+ */
 final class AffectedStreams {
   private static final long MILLI = 1_000_000;
 
@@ -107,7 +109,8 @@ final class AffectedStreams {
         answered,
         overlaps,
         later.nanos() / MILLI,
-        overlaps(fault, later.from(), later.to()), subscriptionMillis(fault.from(), resumed));
+        overlaps(fault, later.from(), later.to()),
+        subscriptionMillis(fault.from(), resumed));
   }
 
   /** From a request to its acknowledgement, over all retries. */

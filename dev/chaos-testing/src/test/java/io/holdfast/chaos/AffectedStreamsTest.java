@@ -82,7 +82,8 @@ class AffectedStreamsTest {
   }
 
   @Test
-  void theSubscriptionWaitsForFirstDeliveriesOfEventsFromBeforeTheStreamsResumed() throws IOException {
+  void theSubscriptionWaitsForFirstDeliveriesOfEventsFromBeforeTheStreamsResumed()
+      throws IOException {
     String name = DurableConsumers.SUBSCRIPTION;
     records.add(new HistoryRecord.ConsumerStart(0, name, "subscription", "", 0));
     fault("kill", "app-2", 10, 10, "probe");

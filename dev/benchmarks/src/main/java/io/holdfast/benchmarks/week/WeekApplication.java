@@ -79,7 +79,10 @@ public final class WeekApplication implements WeekNode {
         CommandService.of(store, new Notes(), Noted.class);
     Random random = new Random(name.hashCode());
     load.add(Kind.APPEND, 4, call -> append("Order|" + random.nextInt(STREAMS)));
-    load.add(Kind.NEW_STREAM, managers.size(), call -> append("%s|%s-%s".formatted(managers.get(call % managers.size()), name, call)));
+    load.add(
+        Kind.NEW_STREAM,
+        managers.size(),
+        call -> append("%s|%s-%s".formatted(managers.get(call % managers.size()), name, call)));
     load.add(Kind.CONTENDED_APPEND, 0, call -> append("Hot|" + call % CONTENDED_STREAMS));
     ReadStreamOptions latest = ReadStreamOptions.all().reversed().limit(10);
     load.add(

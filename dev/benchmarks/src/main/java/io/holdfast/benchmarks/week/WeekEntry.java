@@ -5,12 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of {@code ./benchmark week}, the stop of an actor, a delivery, a deadline, or the start of an instance.
+ * A call of {@code ./benchmark week}, the stop of an actor, a delivery, a deadline, or the start of
+ * an instance.
  *
  * @param at when the call or the deadline was due, in milliseconds since 1970
  * @param millis from then to the answer
  * @param failure {@code null} if the call has succeeded
- * @param events those that the call has sent or that were delivered, as {@code stream/name}; for the start of an instance, {@code subscription/number}
+ * @param events those that the call has sent or that were delivered, as {@code stream/name}; for
+ *     the start of an instance, {@code subscription/number}
  */
 record WeekEntry(
     long at, String node, Kind kind, long millis, @Nullable String failure, List<String> events) {

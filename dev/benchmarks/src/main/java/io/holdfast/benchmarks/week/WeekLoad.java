@@ -174,7 +174,8 @@ final class WeekLoad implements WeekCaller {
     write(kind, at, System.currentTimeMillis(), failure, names);
   }
 
-  synchronized void write(Kind kind, long at, long end, @Nullable String failure, List<String> names) {
+  synchronized void write(
+      Kind kind, long at, long end, @Nullable String failure, List<String> names) {
     long millis = end - at;
     try {
       file.write(json.writeValueAsString(new WeekEntry(at, node, kind, millis, failure, names)));

@@ -161,7 +161,8 @@ final class WeekReport {
         ofKinds(event, causes)
             .filter(call -> call.failure() == null && !first.containsKey(call.events()))
             .count();
-    return longest(ofKinds(event, Set.of(kind)).map(entry -> first.getOrDefault(entry.events(), 0L)))
+    return longest(
+            ofKinds(event, Set.of(kind)).map(entry -> first.getOrDefault(entry.events(), 0L)))
         + (missing == 0 ? "" : ", and %s still waiting".formatted(missing));
   }
 
@@ -174,7 +175,8 @@ final class WeekReport {
         String instance = start.events().get(0);
         String previous = nodes.put(instance, start.node());
         if (previous != null && !previous.equals(start.node()) && !event.changesApplications()) {
-          moves.add("%s: %s has moved from %s to %s".formatted(event, instance, previous, start.node()));
+          moves.add(
+              "%s: %s has moved from %s to %s".formatted(event, instance, previous, start.node()));
         }
       }
     }

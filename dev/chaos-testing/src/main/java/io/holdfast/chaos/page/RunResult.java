@@ -88,7 +88,8 @@ public record RunResult(
       boolean answered,
       List<String> overlaps,
       long laterMillis,
-      List<String> laterOverlaps, @Nullable Long subscriptionMillis) {
+      List<String> laterOverlaps,
+      @Nullable Long subscriptionMillis) {
     /** Until all streams had taken appends and reads again. */
     public long millis() {
       return Math.max(appendMillis, readMillis);

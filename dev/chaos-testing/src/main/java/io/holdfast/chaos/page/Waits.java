@@ -52,7 +52,9 @@ public final class Waits {
         seconds(wait.appendMillis()),
         seconds(wait.readMillis()),
         wait.answered() ? "" : " OR MORE, a client gave up",
-        wait.subscriptionMillis() == null ? "" : ", subscription " + seconds(wait.subscriptionMillis()),
+        wait.subscriptionMillis() == null
+            ? ""
+            : ", subscription " + seconds(wait.subscriptionMillis()),
         during(wait.overlaps()),
         seconds(wait.laterMillis()),
         during(wait.laterOverlaps()));
@@ -112,7 +114,12 @@ public final class Waits {
             waits.stream().allMatch(Affected::answered) ? "" : "over ",
             seconds(sorted.get(sorted.size() - 1)),
             seconds(waits.stream().mapToLong(Affected::laterMillis).max().orElseThrow()),
-            waits.stream().map(Affected::subscriptionMillis).filter(Objects::nonNull).max(Long::compare).map(Waits::seconds).orElse("-"));
+            waits.stream()
+                .map(Affected::subscriptionMillis)
+                .filter(Objects::nonNull)
+                .max(Long::compare)
+                .map(Waits::seconds)
+                .orElse("-"));
   }
 
   private static String seconds(long millis) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.readmodel;
 
-import io.holdfast.jdbc.JdbcHandler;
-import io.holdfast.jdbc.JdbcReadModelBuilder;
 import static io.holdfast.it.fixtures.Stages.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,7 +12,9 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.compat.FormerPekkoCalls;
 import io.holdfast.it.readmodel.Booking.Booked;
+import io.holdfast.jdbc.JdbcHandler;
 import io.holdfast.jdbc.JdbcReadModel;
+import io.holdfast.jdbc.JdbcReadModelBuilder;
 import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.WorkflowEvent;
 import io.holdfast.workflows.Workflows;
