@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.workflows;
 
+import io.holdfast.workflows.WorkflowEvent;
 import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -254,6 +255,35 @@ abstract class WorkflowsContract extends OutageContract {
         start(builder(failing).run(onRing((step, rang) -> step.send(name, new Visit(rang.who())))));
     ring("1", "a");
     assertThat(visitorsAfter(workflows, Duration.ZERO)).containsExactly("a");
+  }
+
+  /** After a node has failed, finding the feed's end waits for its writes in flight. */
+  @Test
+  void deadlinesDoNotWaitUntilTheEndOfTheFeedIsFound() {
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    EventStore slow =
+        watched(
+            (arguments, real) ->
+                arguments.equals(List.of(FeedOffset.now()))
+                        && Thread.currentThread().getName().startsWith("holdfast-deadlines-")
+                    ? gate.thenCompose(open -> real.get())
+                    : real.get());
+    Workflows workflows =
+        start(
+            builder(slow)
+                .run(
+                    onRing(
+                        (step, rang) -> step.sendAfter(Duration.ZERO, name, new Visit(rang.who())))));
+    ring("1", "a");
+    await().until(() -> Doors.visitors(store, name).equals(List.of("a")));
+
+    // Another node adds an entry, which precedes the place at which this node begins to follow.
+    var slots = store.streams(name + ".deadlines", WorkflowEvent.DeadlineQueued.class);
+    get(slots.append("0-0", new WorkflowEvent.DeadlineQueued("gone", 1, 0, 0, /* failures= */ 0)));
+    gate.complete(null);
+
+    idle(workflows);
+    assertThat(get(store.streamExists(slots.streamId("0-0")))).isFalse();
   }
 
   @Test

@@ -214,8 +214,8 @@ public final class Positions implements PositionLog {
    * A new manager has none, and need not read the whole store.
    */
   private CompletionStage<Boolean> hasPast() {
-    List<String> streams = new ArrayList<>(List.of(engine.log.streamId(), wheel.choresId()));
-    TimingWheel.RINGS.forEach(ring -> streams.addAll(wheel.streamIds(ring)));
+    List<String> streams = new ArrayList<>(wheel.allStreamIds());
+    streams.add(engine.log.streamId());
     AtomicBoolean hasDeleted = new AtomicBoolean();
     return Loop.together(
             streams,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.workflows.timers;
 
+import io.holdfast.internal.workflows.common.Loop;
 import static io.holdfast.eventstore.Blocking.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -156,15 +157,23 @@ public final class DeadlineThread {
     }
   }
 
-  /** The feed begins before the runner looks at the slots, so no deadline falls between them. */
+  /**
+   * Finding the feed's end can take ten seconds after a node has failed, so the runner does not wait
+   * for that. The slots are checked again once the feed has begun, so no deadline falls between.
+   */
   private void runWhileHosting(SharedKillSwitch feedEnd) throws InterruptedException {
     await(engine.start.marks()); // Its first memo must precede the first answer.
     Watermark watermark = new Watermark(host, engine.routing, signals::release);
     DeadlineRunner own =
         new DeadlineRunner(wheel, watermark, engine.targetOf(wheel), signals::release);
     runner = own;
-    FeedOffset now = await(wheel.store().findOffset(FeedOffset.now()));
-    CompletableFuture<Done> feed = followSlots(own, now, feedEnd);
+    CompletableFuture<FeedOffset> feedBegin =
+        wheel
+            .store()
+            .findOffset(FeedOffset.now())
+            .thenComposeAsync(now -> checkSlots(own).thenApply(done -> now), host.executor())
+            .toCompletableFuture();
+    CompletableFuture<Done> feed = feedBegin.thenCompose(now -> followSlots(own, now, feedEnd));
     ReadyCheck readyCheck = new ReadyCheck();
     CopySweep sweep = new CopySweep(engine, host, wheel::nowMillis);
     while (host.firesDeadlines()) {
@@ -175,7 +184,7 @@ public final class DeadlineThread {
         await(feed); // Throws if the feed has failed.
         throw new IllegalStateException("the feed has ended");
       }
-      workOrSleep(own);
+      workOrSleep(own, /* knowsAllSlots= */ feedBegin.isDone());
     }
   }
 
@@ -202,6 +211,22 @@ public final class DeadlineThread {
     }
   }
 
+  /** Tells the runner the present version of each slot that has entries. */
+  private CompletionStage<Void> checkSlots(DeadlineRunner own) {
+    return Loop.together(
+        wheel.allStreamIds(),
+        id ->
+            wheel
+                .store()
+                .getStreamInfo(id)
+                .thenAccept(
+                    slot -> {
+                      if (slot.exists()) {
+                        own.grown(id, slot.version());
+                      }
+                    }));
+  }
+
   /** Tells the runner of each slot to which any node adds. Completes when the feed ends. */
   private CompletableFuture<Done> followSlots(
       DeadlineRunner own, FeedOffset from, SharedKillSwitch feedEnd) {
@@ -215,7 +240,7 @@ public final class DeadlineThread {
   }
 
   /** Gives the runner one turn, a bounded part of its work. Sleeps briefly if it has found none. */
-  private void workOrSleep(DeadlineRunner own) throws InterruptedException {
+  private void workOrSleep(DeadlineRunner own, boolean knowsAllSlots) throws InterruptedException {
     signals.drainPermits();
     // Taken before the turn: a later caller of idle() may have added work that this turn misses.
     for (var waiter = idleWaiters.poll(); waiter != null; waiter = idleWaiters.poll()) {
@@ -231,7 +256,7 @@ public final class DeadlineThread {
     if (hasWorked) {
       return;
     }
-    if (!own.isBusy()) {
+    if (knowsAllSlots && !own.isBusy()) {
       seenWaiters.forEach(waiter -> waiter.complete(null));
       seenWaiters.clear();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.workflows.timers;
 
+import java.util.stream.Stream;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
@@ -120,6 +121,13 @@ public final class TimingWheel {
 
   public List<String> streamIds(Ring ring) {
     return IntStream.range(0, ring.slots()).mapToObj(slot -> streamId(ring, slot)).toList();
+  }
+
+  /** The slots of all rings, and that of the chores. */
+  public List<String> allStreamIds() {
+    return Stream.concat(
+            Stream.of(choresId()), RINGS.stream().flatMap(ring -> streamIds(ring).stream()))
+        .toList();
   }
 
   /** The slot of all chores. Releases without chores do not read it. */
