@@ -50,7 +50,7 @@ public enum PlantedBug {
   PARTS_KEPT(
       FaultSort.USUAL,
       new ChangedMethod(
-          "io.holdfast.internal.fence.Claim", "decided", PlantedCode.ArgumentReturned.class)),
+          "io.holdfast.internal.fence.Claim", "unlessAborted", PlantedCode.ArgumentReturned.class)),
   /**
    * A claim reads, and so repairs, headers without content; a row without content is taken for one
    * that had none, whatever its checksum says.

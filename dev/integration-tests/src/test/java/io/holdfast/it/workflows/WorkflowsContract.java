@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.workflows;
 
-import io.holdfast.workflows.WorkflowEvent;
 import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -37,6 +36,7 @@ import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.Step;
 import io.holdfast.workflows.UniqueKeyException;
 import io.holdfast.workflows.UniqueKeys;
+import io.holdfast.workflows.WorkflowEvent;
 import io.holdfast.workflows.WorkflowMetrics;
 import io.holdfast.workflows.Workflows;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -273,7 +273,8 @@ abstract class WorkflowsContract extends OutageContract {
             builder(slow)
                 .run(
                     onRing(
-                        (step, rang) -> step.sendAfter(Duration.ZERO, name, new Visit(rang.who())))));
+                        (step, rang) ->
+                            step.sendAfter(Duration.ZERO, name, new Visit(rang.who())))));
     ring("1", "a");
     await().until(() -> Doors.visitors(store, name).equals(List.of("a")));
 

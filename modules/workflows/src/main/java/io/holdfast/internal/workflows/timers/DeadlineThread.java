@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.workflows.timers;
 
-import io.holdfast.internal.workflows.common.Loop;
 import static io.holdfast.eventstore.Blocking.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -9,6 +8,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.eventstore.ManagerViews;
 import io.holdfast.internal.workflows.Engine;
 import io.holdfast.internal.workflows.common.Host;
+import io.holdfast.internal.workflows.common.Loop;
 import io.holdfast.internal.workflows.common.WarningSummary;
 import io.holdfast.internal.workflows.queue.CopySweep;
 import io.holdfast.workflows.DeadlineStatus;
@@ -158,8 +158,9 @@ public final class DeadlineThread {
   }
 
   /**
-   * Finding the feed's end can take ten seconds after a node has failed, so the runner does not wait
-   * for that. The slots are checked again once the feed has begun, so no deadline falls between.
+   * Finding the feed's end can take ten seconds after a node has failed, so the runner does not
+   * wait for that. The slots are checked again once the feed has begun, so no deadline falls
+   * between.
    */
   private void runWhileHosting(SharedKillSwitch feedEnd) throws InterruptedException {
     await(engine.start.marks()); // Its first memo must precede the first answer.
