@@ -58,6 +58,20 @@ class FormerContractsTest {
       new Race(
           "io/holdfast/it/journal/StartFailuresTest.java", "keyspace = Upper", "keyspace = a-b");
 
+  /** Not a race: the listed tests of this class fail before they have undone their changes. */
+  private static final Race SHARED_KEYSPACE =
+      new Race(
+          "io/holdfast/it/journal/SchemaCheckTest.java",
+          "private String keyspace = SHARED;",
+          """
+          private String keyspace = CASSANDRA.newKeyspaceName();
+
+          @org.junit.jupiter.api.BeforeEach
+          void createOwn() {
+            storeOne(keyspace);
+          }
+          """);
+
   /** Not a race: the gate selects statements by their text, to which this build adds an option. */
   private static Race withoutTimeToLive(String file, String cql) {
     return new Race(
@@ -77,6 +91,7 @@ class FormerContractsTest {
             RETRIED_TIMEOUT,
             BATCHED_COPIES,
             INVALID_KEYSPACE,
+            SHARED_KEYSPACE,
             withoutTimeToLive("CqlStatements.java", ".cqlQuery"),
             withoutTimeToLive("CqlStatements.java", "frame.stream(), frame.query()")));
   }
