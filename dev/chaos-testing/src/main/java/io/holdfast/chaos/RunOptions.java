@@ -55,16 +55,22 @@ final class RunOptions {
   private int applications;
 
   @Option(
+      names = "--light",
+      description =
+          "A load that two cores can bear: few clients, which rest between their calls. The run fails if a stream still waits 30 s after the last fault that could affect it.")
+  private boolean light;
+
+  @Option(
       names = "--clients",
       paramLabel = "N",
-      description = "Clients of streams (default: 600; with flapping_links, 20).")
+      description = "Clients of streams (default: 600; with --light, 24; with flapping_links, 20).")
   private @Nullable Integer clients;
 
   @Option(
       names = "--actors",
       paramLabel = "N",
       description =
-          "Clients with a persistent actor each (default: 16; with flapping_links, 64). As many, up to 6, have an actor that deletes, and as many use durable states.")
+          "Clients with a persistent actor each (default: 16; with --light, 2; with flapping_links, 64). As many, up to 6, have an actor that deletes, and as many use durable states.")
   private @Nullable Integer actors;
 
   @Option(
@@ -143,8 +149,9 @@ final class RunOptions {
         replicas,
         racks,
         applications,
-        requireNonNullElse(clients, flaps ? 20 : 600),
-        requireNonNullElse(actors, flaps ? 64 : 16),
+        light,
+        requireNonNullElse(clients, flaps ? 20 : light ? 24 : 600),
+        requireNonNullElse(actors, flaps ? 64 : light ? 2 : 16),
         sorts,
         Duration.ofSeconds(pauseSeconds),
         Duration.ofSeconds(lagSeconds),

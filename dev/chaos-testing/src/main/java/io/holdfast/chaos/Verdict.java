@@ -6,6 +6,7 @@ import io.holdfast.chaos.checker.Coverage;
 import io.holdfast.chaos.checker.Op;
 import io.holdfast.chaos.checker.Report;
 import io.holdfast.chaos.checker.Violation;
+import io.holdfast.chaos.checker.WaitCheck;
 import io.holdfast.chaos.history.HistoryRecord;
 import io.holdfast.chaos.page.Waits;
 import java.io.IOException;
@@ -76,6 +77,13 @@ record Verdict(Path history, Report report, List<Path> drawings) {
       waits.lines().forEach(line -> out.printf("  %s%n", line));
       out.print(waits.table());
     }
+    new WaitCheck(report.history())
+        .longest()
+        .ifPresent(
+            wait ->
+                out.printf(
+                    "Longest wait without a fault that could affect the stream: %s, of '%s'%n",
+                    wait.text(), wait.stream()));
   }
 
   private void printOperations(PrintWriter out) {

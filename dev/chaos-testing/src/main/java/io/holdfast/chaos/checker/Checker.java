@@ -46,6 +46,7 @@ public final class Checker {
     }
     violations.addAll(appendsToSeveral.check());
     violations.addAll(ObservationCheck.checkLogsAndStops(history));
+    violations.addAll(new WaitCheck(history).check());
     violations.sort(Comparator.comparing(Violation::kind).thenComparingLong(Violation::at));
     return Report.of(history, violations);
   }

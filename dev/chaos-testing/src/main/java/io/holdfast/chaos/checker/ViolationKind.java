@@ -39,7 +39,8 @@ public enum ViolationKind {
   LOG_ROW_MISSING("A writer log lacks a row between its beginning and its end."),
   LOG_DELETED_TOO_EARLY("Retention has given up a log row that was not old enough."),
   LOG_NOT_CLOSED("Nobody has closed the log of a dead writer."),
-  STOP_HANGS("An application has not ended after it was asked to stop.");
+  STOP_HANGS("An application has not ended after it was asked to stop."),
+  STILL_WAITING("A stream gave no answers long after the last fault that could affect it.");
 
   private final String meaning;
 

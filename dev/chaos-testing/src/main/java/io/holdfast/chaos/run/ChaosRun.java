@@ -239,7 +239,7 @@ public final class ChaosRun {
       clients.add(new StateClient(i, workload, states, new Random(seeds.nextLong())));
     }
     for (Client client : clients) {
-      Thread thread = new Thread(client, client.name());
+      Thread thread = new Thread(() -> client.run(settings.rest()), client.name());
       thread.start();
       threads.add(thread);
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeoutException;
  * A client of the workload: has one operation in flight at a time, and records it. Each has a
  * thread of its own.
  */
-abstract class Client implements Runnable {
+abstract class Client {
   /** How long it waits for an answer: longer than an application tries. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -66,8 +67,8 @@ abstract class Client implements Runnable {
     stopped = true;
   }
 
-  @Override
-  public final void run() {
+  /** Takes steps until it is stopped, and rests after each for about this time. */
+  final void run(Duration rest) {
     try {
       while (!stopped) {
         Pace.Place place = workload.pace().enter();
@@ -77,6 +78,7 @@ abstract class Client implements Runnable {
         } finally {
           workload.pace().leave(place, System.nanoTime() - began);
         }
+        Thread.sleep(ThreadLocalRandom.current().nextLong(2 * rest.toMillis() + 1));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -96,7 +96,7 @@ final class FinalReads {
     Map<Thread, Reader> readers = new HashMap<>();
     for (int i = 1; i <= READERS; i++) {
       Reader reader = new Reader(i, workload);
-      readers.put(new Thread(reader, "final-" + i), reader);
+      readers.put(new Thread(() -> reader.run(Duration.ZERO), "final-" + i), reader);
     }
     readers.keySet().forEach(Thread::start);
     for (Thread thread : readers.keySet()) {

@@ -281,8 +281,10 @@ final class Nemesis {
 
   /** For people: the present faults, and those that have begun since the last call. */
   String recentFaults() {
-    Map<Long, String> faults = new TreeMap<>(broken);
-    faults.putAll(unreported);
+    // A TreeMap's constructor and putAll fail if a sorted map shrinks while they copy it.
+    Map<Long, String> faults = new TreeMap<>();
+    broken.forEach(faults::put);
+    unreported.forEach(faults::put);
     unreported.keySet().removeAll(faults.keySet());
     return faults.isEmpty() ? "none" : String.join("; ", faults.values());
   }

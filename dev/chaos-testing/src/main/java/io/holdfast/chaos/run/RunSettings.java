@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.checker.WaitCheck;
 import io.holdfast.chaos.history.HistoryRecord;
 import io.holdfast.chaos.history.Step;
 import io.holdfast.chaos.history.UnusableHistoryException;
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
  * @param length how long clients ask and things are broken, unless a scheduled step needs longer
  * @param calm how long to wait after the faults for answers that are missing
  * @param racks whether each replica has its own rack, and each application prefers one
+ * @param light whether clients rest between their calls, and streams must not wait for long
  * @param faults what is broken
  * @param pause the mean time between two faults of one of the usual sorts
  * @param lag how long each consumer stands still after ten seconds of work
@@ -35,6 +37,7 @@ public record RunSettings(
     int replicas,
     boolean racks,
     int applications,
+    boolean light,
     int streamClients,
     int actorClients,
     Set<FaultSort> faults,
@@ -67,6 +70,7 @@ public record RunSettings(
           Integer.parseInt(value(settings, "replicas")),
           Boolean.parseBoolean(settings.get("racks")),
           Integer.parseInt(value(settings, "applications")),
+          Boolean.parseBoolean(settings.get(WaitCheck.LIGHT)),
           Integer.parseInt(value(settings, "streamClients")),
           Integer.parseInt(value(settings, "actorClients")),
           Arrays.stream(value(settings, "faults").split(","))
@@ -161,6 +165,11 @@ public record RunSettings(
     return String.join("\n", lines);
   }
 
+  /** The mean time for which a client rests after each of its steps. */
+  Duration rest() {
+    return light ? Duration.ofSeconds(2) : Duration.ZERO;
+  }
+
   /** The rack of the application with this number, as a setting. They take the racks in turn. */
   String rackSetting(int application) {
     return racks
@@ -177,6 +186,7 @@ public record RunSettings(
     settings.put("replicas", Integer.toString(replicas));
     settings.put("racks", Boolean.toString(racks));
     settings.put("applications", Integer.toString(applications));
+    settings.put(WaitCheck.LIGHT, Boolean.toString(light));
     settings.put("streamClients", Integer.toString(streamClients));
     settings.put("actorClients", Integer.toString(actorClients));
     settings.put(

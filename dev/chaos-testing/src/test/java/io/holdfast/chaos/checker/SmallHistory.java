@@ -15,9 +15,16 @@ import java.util.Map;
 
 /** A history that a test makes by hand. Operations have the numbers 1, 2, 3, … */
 final class SmallHistory {
-  private final List<HistoryRecord> records =
-      new ArrayList<>(List.of(new HistoryRecord.Header(0, HistoryRecord.FORMAT, "", 0, Map.of())));
+  private final List<HistoryRecord> records = new ArrayList<>();
   private long op;
+
+  SmallHistory() {
+    this(Map.of());
+  }
+
+  SmallHistory(Map<String, String> settings) {
+    records.add(new HistoryRecord.Header(0, HistoryRecord.FORMAT, "", 0, settings));
+  }
 
   void add(HistoryRecord record) {
     records.add(record);

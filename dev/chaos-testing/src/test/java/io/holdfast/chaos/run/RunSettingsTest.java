@@ -39,6 +39,7 @@ class RunSettingsTest {
         3,
         /* racks= */ true,
         applications,
+        /* light= */ true,
         600,
         16,
         faults,
