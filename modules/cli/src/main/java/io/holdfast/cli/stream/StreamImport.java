@@ -56,7 +56,7 @@ record StreamImport(String id, List<Line> lines, long after, SettledStream found
           differing.place(),
           "stream '%s' has another event at version %s; to append the events at its end, add --after %s"
               .formatted(id, after + 1 + lines.indexOf(differing), plan.found.sequenceNr()));
-    } else if (givenAfter != null) {
+    } else if (plan.missing() > 0 && !plan.skipsVersions()) {
       plan.checkEarlierIds(node);
     }
     return plan;
@@ -135,6 +135,7 @@ record StreamImport(String id, List<Line> lines, long after, SettledStream found
     }
   }
 
+  /** An earlier import with {@code --after} may have stored the lines at lower versions. */
   private void checkEarlierIds(LocalNode node) {
     Map<String, Line> byId = new HashMap<>();
     lines.forEach(line -> byId.put(line.event().data().id(), line));

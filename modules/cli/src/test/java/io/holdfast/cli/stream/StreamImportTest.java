@@ -305,6 +305,18 @@ class StreamImportTest {
     return String.join("\n", log.lines().toList().subList(first - 1, last)) + "\n";
   }
 
+  /** After an accepted loss, an export has a gap, and the file after it is renumbered. */
+  @Test
+  void storesARenumberedFileOnlyOnce() throws Exception {
+    node.append("Gap|1", 4);
+    String export = export("Gap|1", "Gap|2");
+    importing(0, lines(export, 1, 2));
+    importing(0, lines(export, 4, 4), "--after=2");
+
+    assertThat(importing(2, lines(export, 4, 4))).contains("has this id at version 3");
+    assertThat(stored("Gap|2")).hasSize(3);
+  }
+
   @Test
   void changesVersionsOnlyIfToldTo() throws Exception {
     node.append("Order|1", 5);
