@@ -10,8 +10,10 @@ import io.holdfast.internal.cassandra.LockHolder;
 import io.holdfast.internal.cassandra.ReadOnlyUse;
 import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.SettledStream;
+import io.holdfast.internal.fitness.Fitness;
 import io.holdfast.internal.query.QuerySettings;
 import io.holdfast.internal.query.SettledEvents;
 import io.holdfast.internal.query.StreamReader;
@@ -141,6 +143,14 @@ public final class LocalNode implements AutoCloseable {
       stream = Answers.get(settledReads.read(streamId));
     }
     return stream;
+  }
+
+  /**
+   * Why nodes refuse a stream, such as a recorded loss of its last events; empty if they serve it.
+   * Reads of its rows succeed all the same.
+   */
+  public Optional<StorageException> refusalOf(String streamId) {
+    return storage().fitness().refusal(Fitness.Access.STREAM_READ, streamId);
   }
 
   /** The settled events of single streams. */

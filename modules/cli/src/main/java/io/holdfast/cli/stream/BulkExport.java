@@ -86,6 +86,7 @@ final class BulkExport {
   private final Tally ofStreams = new Tally();
   private final Tally ofActors = new Tally();
   private long emptyStreams;
+  private Optional<StorageException> refusal = Optional.empty();
   private long progressDueNanos = System.nanoTime();
 
   BulkExport(LocalNode node, ExportFolder folder, Consumer<String> tell) {
@@ -103,6 +104,11 @@ final class BulkExport {
     Set<String> unknown = new LinkedHashSet<>(ids);
     addAll(groups(/* prefix= */ "").readListed(ids), unknown::remove);
     return unknown;
+  }
+
+  /** Why nodes refuse the first of the chosen streams that they do not serve. */
+  Optional<StorageException> refusal() {
+    return refusal;
   }
 
   Result result() {
@@ -169,6 +175,7 @@ final class BulkExport {
               .formatted(id),
           StorageException.Effect.NONE);
     }
+    refusal = refusal.or(() -> node.refusalOf(id));
     StreamReply.Info info = StreamSummary.info(settled);
     long first = KeptEvents.firstVersion(info);
     long oldestMillis = KeptEvents.oldestMillis(info.metadata(), Instant.now());

@@ -12,10 +12,12 @@ import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.errors.DamageException;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 import java.util.Stack;
 import java.util.concurrent.atomic.AtomicLong;
@@ -126,8 +128,14 @@ final class ExportCommand extends OneStreamCommand {
       folder.complete();
       BulkExport.Result result = export.result();
       print(result, result::print);
-      return ExitCode.FINE;
+      return exitCode(export.refusal());
     }
+  }
+
+  /** The export stays, because it may be the rescue of what is left. */
+  private int exitCode(Optional<StorageException> refusal) {
+    refusal.ifPresent(reason -> tell("The export may lack events: " + reason.getMessage()));
+    return refusal.isPresent() ? ExitCode.NEGATIVE : ExitCode.FINE;
   }
 
   @Override
@@ -160,6 +168,6 @@ final class ExportCommand extends OneStreamCommand {
       }
       throw e;
     }
-    return ExitCode.FINE;
+    return exitCode(node.refusalOf(id()));
   }
 }

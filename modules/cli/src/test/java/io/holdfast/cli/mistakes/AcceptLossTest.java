@@ -122,6 +122,27 @@ class AcceptLossTest {
     await().until(() -> scene.isRefused(node, stream) && scene.hasRecordedLoss());
   }
 
+  @Test
+  void anExportIsIncompleteUntilTheLossIsAccepted(@TempDir Path folder) throws Exception {
+    try (TcpRelay relay = TcpRelay.start(CASSANDRA.contactPoint(), TcpRelay.Connection::plain);
+        Application node = scene.startBehind(relay)) {
+      node.append("Account|1", 1);
+      node.append("Account|1", 1);
+      node.append("Other|1", 1);
+      loseLastEvent(node, relay, "Account|1", 2);
+
+      String many = "stream export --out " + folder;
+      assertThat(scene.run(1, "stream export Account|1").err()).contains("may lack events");
+      assertThat(scene.run(1, many + "/before --prefix Account|").err())
+          .contains("may lack events", "accept-loss");
+      assertThat(savedLines(folder.resolve("before"))).hasSize(1);
+      scene.run(0, many + "/other --prefix Other|");
+
+      scene.run(0, "stream accept-loss Account|1 -y --save-to " + folder);
+      scene.run(0, many + "/after --prefix Account|");
+    }
+  }
+
   /** The record has only the version that the owner had reached when it looked. */
   @Test
   void aBusyStreamGoesOnAfterItsHighestLoggedVersion(@TempDir Path saved) throws Exception {
