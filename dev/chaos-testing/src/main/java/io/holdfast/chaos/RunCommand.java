@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
       "  lone_replicas   a replica is cut off from the other replicas",
       "  majorities      two replicas are frozen, then the third; no hints or retries",
       "  flapping_links  short cuts of one replica; no hints or retries",
-      "%nA seed that is a multiple of five uses both JIT compilers; others use C1 only.",
+      "%nA seed that is a multiple of five uses both JIT compilers, except with --light.",
       "A history takes some 70 MB for 100,000 operations."
     },
     mixinStandardHelpOptions = true,

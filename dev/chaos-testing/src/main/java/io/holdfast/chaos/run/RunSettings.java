@@ -117,11 +117,11 @@ public record RunSettings(
   /**
    * How the JVMs of all processes compile. They start often, and seldom live for so long that the
    * second compiler earns what it costs. But it finds other orders of instructions, in which a race
-   * may show itself.
+   * may show itself. A light run has no CPU time to spare for it.
    */
   List<String> jvmOptions() {
     return List.of(
-        "-XX:TieredStopAtLevel=" + (seed % BOTH_COMPILERS == 0 ? 4 : 1),
+        "-XX:TieredStopAtLevel=" + (seed % BOTH_COMPILERS == 0 && !light ? 4 : 1),
         // The default of the first compiler is 48 MB, and what has no place is interpreted.
         "-XX:ReservedCodeCacheSize=240m");
   }
