@@ -190,7 +190,11 @@ public final class LatencyCommand implements Callable<Integer> {
       run.report(
           "latency",
           results,
-          Tables.blocks(results) + BusyGoals.markdown(results),
+          Tables.blocks(results)
+              + LatencyPage.markdown(results)
+              + LatencyPage.busyMarkdown(results)
+              + LatencyPage.transactionsMarkdown(results)
+              + BusyGoals.markdown(results),
           Map.of(
               "replicas",
               cassandra.replicas(),

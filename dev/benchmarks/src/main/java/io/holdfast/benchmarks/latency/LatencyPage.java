@@ -73,7 +73,7 @@ public final class LatencyPage {
 
   private static String latencies(Map<String, Map<String, Map<String, List<Double>>>> cases) {
     List<String> subjects = subjects(cases);
-    StringBuilder text = header("median ms (p99)", subjects);
+    StringBuilder text = header("median ms [range] (p99)", subjects);
     cases.forEach(
         (name, measured) -> {
           List<Map<String, List<Double>>> columns = columns(subjects, measured);
@@ -88,14 +88,14 @@ public final class LatencyPage {
                 row(
                     CaseLabels.of(name) + ": mean",
                     columns,
-                    figures -> median(figures, Figures.MEAN_MILLIS)));
+                    figures -> medianAndRange(figures, Figures.MEAN_MILLIS)));
           }
           if (name.endsWith("-64")) {
             text.append(
                 row(
                     CaseLabels.of(name) + ": " + Figures.REQUEST_RATE,
                     columns,
-                    figures -> median(figures, Figures.REQUEST_RATE)));
+                    figures -> medianAndRange(figures, Figures.REQUEST_RATE)));
           }
           if (name.endsWith(LatencyCase.JOB.toString())
               || name.endsWith(LatencyCase.CLIENTS_200.toString())) {
@@ -103,7 +103,7 @@ public final class LatencyPage {
                 row(
                     CaseLabels.of(name) + ": " + Figures.APPEND_RATE,
                     columns,
-                    figures -> median(figures, Figures.APPEND_RATE)));
+                    figures -> medianAndRange(figures, Figures.APPEND_RATE)));
           }
         });
     Map.Entry<String, Map<String, Map<String, List<Double>>>> first =
@@ -132,7 +132,7 @@ public final class LatencyPage {
 
   private static String rates(Map<String, Map<String, Map<String, List<Double>>>> cases) {
     List<String> subjects = subjects(cases);
-    StringBuilder text = header("requests/s; median ms (p99)", subjects);
+    StringBuilder text = header("requests/s [range]; median ms [range] (p99)", subjects);
     cases.forEach(
         (name, measured) ->
             text.append(
@@ -141,7 +141,7 @@ public final class LatencyPage {
   }
 
   private static String rateAndPercentiles(Map<String, List<Double>> figures) {
-    String rate = median(figures, Figures.REQUEST_RATE);
+    String rate = medianAndRange(figures, Figures.REQUEST_RATE);
     String latency = percentiles(figures, "");
     return rate.isEmpty() || latency.isEmpty() ? rate : rate + "; " + latency;
   }
@@ -176,13 +176,25 @@ public final class LatencyPage {
   }
 
   private static String percentiles(Map<String, List<Double>> figures, String prefix) {
-    String median = median(figures, prefix + Figures.P50_MILLIS);
+    String median = medianAndRange(figures, prefix + Figures.P50_MILLIS);
     return median.isEmpty()
         ? ""
         : median + " (" + median(figures, prefix + Figures.P99_MILLIS) + ")";
   }
 
-  static String median(Map<String, List<Double>> figures, String figure) {
+  /** The median of the rounds and, if there are several, their lowest and highest value. */
+  static String medianAndRange(Map<String, List<Double>> figures, String figure) {
+    List<Double> rounds = figures.getOrDefault(figure, List.of());
+    return rounds.size() < 2
+        ? median(figures, figure)
+        : "%s [%s–%s]"
+            .formatted(
+                median(figures, figure),
+                Tables.number(Collections.min(rounds)),
+                Tables.number(Collections.max(rounds)));
+  }
+
+  private static String median(Map<String, List<Double>> figures, String figure) {
     List<Double> rounds = figures.get(figure);
     return rounds == null ? "" : Tables.number(Statistics.median(rounds));
   }

@@ -120,6 +120,13 @@ record ZoneBenchmark(
       throws Exception {
     worker.startNode(subject, site(subject));
     delay(roundTrip, syncDelay);
+    // Otherwise the first case alone would pay for the node's start and the previous turn's load.
+    Rounds.warmUp(
+        plan.window(),
+        round ->
+            System.err.printf(
+                "  warm-up of the node, %s: %s%n",
+                subject, worker.measure(ZoneCase.APPEND, requests, plan.window())));
     Map<ZoneCase, Figures> measured = new EnumMap<>(ZoneCase.class);
     for (ZoneCase load : subject.cases()) {
       Figures figures = worker.measure(load, requests, plan.window());
@@ -164,7 +171,7 @@ record ZoneBenchmark(
   /** One table of all cases and subjects. */
   static String markdown(Results results) {
     List<String> subjects = LatencyPage.subjects(results.scenarios());
-    StringBuilder text = LatencyPage.header("median ms (trips between zones)", subjects);
+    StringBuilder text = LatencyPage.header("median ms [range] (trips between zones)", subjects);
     results
         .scenarios()
         .forEach(
@@ -177,7 +184,7 @@ record ZoneBenchmark(
 
   private static String cell(Map<String, List<Double>> figures) {
     List<Double> trips = figures.get(TRIPS);
-    return LatencyPage.median(figures, Figures.P50_MILLIS)
+    return LatencyPage.medianAndRange(figures, Figures.P50_MILLIS)
         + (trips == null ? "" : String.format(Locale.ROOT, " (%.1f)", trips.get(0)));
   }
 }

@@ -32,7 +32,7 @@ class BusyPageTest {
 
     assertThat(written(FIGURES + "<!-- busy: begin -->\n<!-- busy: end -->\n"))
         .startsWith(FIGURES)
-        .contains("(`busy-nodes`) | 300 |")
+        .contains("(`busy-nodes`) | 300 [300–600] |")
         .doesNotContain("goal");
     assertThat(BusyGoals.markdown(results))
         .contains(
@@ -55,6 +55,15 @@ class BusyPageTest {
             "With 4 ms added",
             "| commands from one node, 64 clients (`busy-64`) | 900; 20.0 (40.0) |")
         .doesNotContain("\nold\n");
+  }
+
+  @Test
+  void givesTheRangeOfTheRoundsBesideEachMedian() throws IOException {
+    add("clients-1", "holdfast", Figures.P50_MILLIS, 9, 12, 8);
+    add("clients-1", "holdfast", Figures.P99_MILLIS, 20, 40, 30);
+
+    assertThat(written(FIGURES)).contains("(`clients-1`) | 9.00 [8.00–12.0] (30.0) |");
+    assertThat(ZoneBenchmark.markdown(results)).contains("| 9.00 [8.00–12.0] |");
   }
 
   @Test
