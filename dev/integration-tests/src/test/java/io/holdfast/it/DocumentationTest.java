@@ -189,7 +189,7 @@ class DocumentationTest {
             ## Twice
 
             [a](#one-heading-of-two) [b](#twice-1) [c](feed.md#repeats) [d](../../pom.xml) `[e](none)`
-            [f](none.md) [g](#none) [h](feed.md#none) [i] [j] [k](https://example.com)
+            [f](none.md) [g](#none) [h](feed.md#none) [i] [j] [k](https://example.com) [1.5–2]
 
             [i]: ../none
 

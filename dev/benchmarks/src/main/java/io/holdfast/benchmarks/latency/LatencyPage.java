@@ -73,7 +73,7 @@ public final class LatencyPage {
 
   private static String latencies(Map<String, Map<String, Map<String, List<Double>>>> cases) {
     List<String> subjects = subjects(cases);
-    StringBuilder text = header("median ms [range] (p99)", subjects);
+    StringBuilder text = header("median ms [min–max] (p99)", subjects);
     cases.forEach(
         (name, measured) -> {
           List<Map<String, List<Double>>> columns = columns(subjects, measured);
@@ -132,7 +132,7 @@ public final class LatencyPage {
 
   private static String rates(Map<String, Map<String, Map<String, List<Double>>>> cases) {
     List<String> subjects = subjects(cases);
-    StringBuilder text = header("requests/s [range]; median ms [range] (p99)", subjects);
+    StringBuilder text = header("requests/s [min–max]; median ms [min–max] (p99)", subjects);
     cases.forEach(
         (name, measured) ->
             text.append(

@@ -171,7 +171,7 @@ record ZoneBenchmark(
   /** One table of all cases and subjects. */
   static String markdown(Results results) {
     List<String> subjects = LatencyPage.subjects(results.scenarios());
-    StringBuilder text = LatencyPage.header("median ms [range] (trips between zones)", subjects);
+    StringBuilder text = LatencyPage.header("median ms [min–max] (trips between zones)", subjects);
     results
         .scenarios()
         .forEach(
