@@ -85,17 +85,20 @@ class ReportTest {
         Stream.of(heading),
         Stream.of(FindingKind.values())
             .filter(kind -> kind.isDamage() == isDamage)
-            .map(ReportTest::rowOf));
+            .map(kind -> "| `%s` | %s |".formatted(kind, kind.meaning)));
   }
 
-  /** A page and heading that the remedy names become a link. */
-  private static String rowOf(FindingKind kind) {
-    String remedy =
-        Pattern.compile("docs/(\\S+\\.md), ([^)]+)")
-            .matcher(kind.remedy("KEYSPACE"))
-            .replaceAll(
+  /** The documentation's test then checks that these headings exist. */
+  @Test
+  void theManualLinksToEachHeadingThatARemedyNames() throws IOException {
+    Pattern heading = Pattern.compile("docs/(\\S+\\.md), ([^)]+)");
+    String[] links =
+        Stream.of(FindingKind.values())
+            .flatMap(kind -> heading.matcher(kind.remedy("KEYSPACE")).results())
+            .map(
                 page ->
-                    "[$2](../$1#" + page.group(2).toLowerCase(Locale.ROOT).replace(' ', '-') + ")");
-    return "| `%s` | %s | %s |".formatted(kind, kind.meaning, remedy);
+                    page.group(1) + "#" + page.group(2).toLowerCase(Locale.ROOT).replace(' ', '-'))
+            .toArray(String[]::new);
+    assertThat(Files.readString(Path.of("../../docs/reference/findings.md"))).contains(links);
   }
 }
