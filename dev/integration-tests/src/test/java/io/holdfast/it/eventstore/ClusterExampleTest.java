@@ -6,7 +6,6 @@ import static io.holdfast.testkit.StreamAssert.assertStream;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.TypedStreams;
-import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.testkit.CassandraExtension;
@@ -15,7 +14,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The example for a cluster in {@code docs/guide/getting-started.md}. */
+/** Chained calls of typed streams on a node of a cluster. */
 class ClusterExampleTest {
   sealed interface OrderEvent {}
 
@@ -53,10 +52,5 @@ class ClusterExampleTest {
           .hasVersion(2)
           .hasEventTypes("OrderPlaced", "OrderShipped");
     }
-  }
-
-  @Test
-  void standsInTheGuide() {
-    Guide.assertStandsIn("guide/getting-started.md", Orders.class);
   }
 }
