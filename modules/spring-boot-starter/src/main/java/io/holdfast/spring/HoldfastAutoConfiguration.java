@@ -190,15 +190,24 @@ public final class HoldfastAutoConfiguration {
     }
   }
 
+  /** Lazy, so that it is created after the setup, and destroyed before the setup's session. */
+  @Bean
+  @Lazy
+  ActorSystemEnd holdfastActorSystemEnd() {
+    return new ActorSystemEnd();
+  }
+
   /**
    * {@link ApplicationLifecycle} ends the actor system. Only if the application never starts does
-   * Spring end it, by calling its {@code close}.
+   * {@link ActorSystemEnd} end it.
    */
-  @Bean
+  @Bean(destroyMethod = "")
   @ConditionalOnMissingBean(ActorSystem.class)
-  ActorSystem<Void> actorSystem(HoldfastProperties properties, ActorSystemSetup setup) {
+  ActorSystem<Void> actorSystem(
+      HoldfastProperties properties, ActorSystemSetup setup, ActorSystemEnd end) {
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), properties.systemName(), setup);
+    end.register(system);
     if (ActorSystemConfig.isAlone(system.settings().config())) {
       LOG.info(
           "This node forms a cluster of its own. If the application has several nodes, set"
