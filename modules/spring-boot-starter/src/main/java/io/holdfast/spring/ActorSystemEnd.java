@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.spring;
 
+import io.holdfast.internal.async.Stages;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -24,7 +25,9 @@ final class ActorSystemEnd implements DisposableBean {
     ActorSystem<?> ending = system;
     if (ending != null) {
       ending.terminate();
-      ending.getWhenTerminated().toCompletableFuture().get(1, TimeUnit.MINUTES);
+      Stages.on(Runnable::run, ending.getWhenTerminated())
+          .toCompletableFuture()
+          .get(1, TimeUnit.MINUTES);
     }
   }
 }
