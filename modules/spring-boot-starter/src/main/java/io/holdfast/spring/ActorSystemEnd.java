@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.spring;
 
-import io.holdfast.internal.async.Stages;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
+import scala.concurrent.Await;
+import scala.concurrent.duration.Duration;
 
 /**
  * Ends the actor system of an application that never starts, whose process its threads would keep
@@ -21,13 +21,11 @@ final class ActorSystemEnd implements DisposableBean {
   }
 
   @Override
-  public void destroy() throws InterruptedException, ExecutionException, TimeoutException {
+  public void destroy() throws InterruptedException, TimeoutException {
     ActorSystem<?> ending = system;
     if (ending != null) {
       ending.terminate();
-      Stages.on(Runnable::run, ending.getWhenTerminated())
-          .toCompletableFuture()
-          .get(1, TimeUnit.MINUTES);
+      Await.ready(ending.whenTerminated(), Duration.create(1, TimeUnit.MINUTES));
     }
   }
 }
