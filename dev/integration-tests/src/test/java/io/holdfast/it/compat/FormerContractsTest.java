@@ -62,7 +62,14 @@ class FormerContractsTest {
   private static final Race SHARED_KEYSPACE =
       new Race(
           "io/holdfast/it/journal/SchemaCheckTest.java",
-          "private String keyspace = SHARED;",
+          """
+          private String keyspace = SHARED;
+
+            @BeforeAll
+            static void createShared() {
+              storeOne(SHARED);
+            }
+          """,
           """
           private String keyspace = CASSANDRA.newKeyspaceName();
 
