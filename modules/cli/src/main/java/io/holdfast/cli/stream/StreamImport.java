@@ -3,6 +3,7 @@ package io.holdfast.cli.stream;
 
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.stream.Collectors.groupingBy;
 
 import io.holdfast.cli.common.Answers;
 import io.holdfast.cli.common.LocalNode;
@@ -22,7 +23,6 @@ import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.serialization.SubjectPayloads;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ record StreamImport(String id, List<Line> lines, long after, SettledStream found
           "stream '%s' has another event at version %s; to append the events at its end, add --after %s"
               .formatted(id, after + 1 + lines.indexOf(differing), plan.found.sequenceNr()));
     } else if (plan.missing() > 0 && !plan.skipsVersions()) {
-      plan.checkEarlierIds(node);
+      plan.checkEarlierIds(node, /* isMoved= */ givenAfter != null);
     }
     return plan;
   }
@@ -135,24 +135,36 @@ record StreamImport(String id, List<Line> lines, long after, SettledStream found
     }
   }
 
-  /** An earlier import with {@code --after} may have stored the lines at lower versions. */
-  private void checkEarlierIds(LocalNode node) {
-    Map<String, Line> byId = new HashMap<>();
-    lines.forEach(line -> byId.put(line.event().data().id(), line));
+  /**
+   * An earlier import with {@code --after} may have stored the lines at lower versions. Lines that
+   * keep their versions may reuse the id of another event, as their exported stream did.
+   */
+  private void checkEarlierIds(LocalNode node, boolean isMoved) {
+    Map<String, List<Line>> byId =
+        lines.stream().collect(groupingBy(line -> line.event().data().id()));
     forEachEvent(
         node,
         found.deletedTo() + 1,
         after,
         row -> {
-          Line line =
-              row.content() instanceof StreamEvent event ? byId.get(event.data().id()) : null;
-          if (line != null) {
-            throw ImportFile.refusal(
-                line.place(),
-                "stream '%s' has this id at version %s; remove the line"
-                    .formatted(id, row.sequenceNr()));
+          if (row.content() instanceof StreamEvent event) {
+            for (Line line : byId.getOrDefault(event.data().id(), List.of())) {
+              if (isMoved || isSame(row, line.event())) {
+                throw ImportFile.refusal(
+                    line.place(),
+                    "stream '%s' has this id at version %s; remove the line"
+                        .formatted(id, row.sequenceNr()));
+              }
+            }
           }
         });
+  }
+
+  private static boolean isSame(EventRow row, StoredForm event) {
+    return row.content() instanceof StreamEvent stored
+        && stored.data().equals(event.data())
+        && row.timestampMillis()
+            == requireNonNullElse(event.timestampMillis(), row.timestampMillis());
   }
 
   /** Compares this many lines with the stream; null if it has them all. */
@@ -164,13 +176,7 @@ record StreamImport(String id, List<Line> lines, long after, SettledStream found
         after + count,
         row -> {
           int index = Math.toIntExact(row.sequenceNr() - after - 1);
-          StoredForm event = lines.get(index).event();
-          same.set(
-              index,
-              row.content() instanceof StreamEvent stored
-                  && stored.data().equals(event.data())
-                  && row.timestampMillis()
-                      == requireNonNullElse(event.timestampMillis(), row.timestampMillis()));
+          same.set(index, isSame(row, lines.get(index).event()));
         });
     return same.cardinality() == count ? null : lines.get(same.nextClearBit(0));
   }

@@ -28,6 +28,7 @@ import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.protocol.StreamActors;
 import io.holdfast.eventstore.protocol.StreamCommand;
@@ -315,6 +316,22 @@ class StreamImportTest {
 
     assertThat(importing(2, lines(export, 4, 4))).contains("has this id at version 3");
     assertThat(stored("Gap|2")).hasSize(3);
+  }
+
+  /** A stream accepts an id again once the earlier event has left its window of ids. */
+  @Test
+  void takesAPieceWithAnIdThatTheStreamHasUsedBefore() throws Exception {
+    get(
+        node.store()
+            .append(AppendEventInput.of("Twice|1", NewEvent.of("Paid", "1").withId("pay"))));
+    node.append("Twice|2", 1);
+    get(
+        node.store()
+            .append(AppendEventInput.of("Twice|2", NewEvent.of("Paid", "2").withId("pay"))));
+
+    importing(0, export("Twice|1", "Twice|3"));
+    importing(0, lines(export("Twice|2", "Twice|3"), 2, 2));
+    assertThat(stored("Twice|3")).hasSize(2);
   }
 
   @Test
