@@ -11,7 +11,8 @@ import scala.concurrent.duration.Duration;
 
 /**
  * Ends the actor system of an application that never starts, whose process its threads would keep
- * alive. Spring cannot do that by itself, because an actor system of Pekko 1.2 has no {@code close}.
+ * alive. Spring cannot do that by itself, because an actor system of Pekko 1.2 has no {@code
+ * close}.
  */
 final class ActorSystemEnd implements DisposableBean {
   private volatile @Nullable ActorSystem<?> system;

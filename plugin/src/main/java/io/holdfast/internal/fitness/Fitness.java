@@ -124,6 +124,15 @@ public final class Fitness {
     return Optional.empty();
   }
 
+  /** The streams that a finding refuses by name, whether or not they still have a row. */
+  public List<String> refusedStreams() {
+    return stops.stream()
+        .filter(stop -> stop.check.effect == Effect.STREAMS)
+        .flatMap(stop -> stop.subjects.stream())
+        .sorted()
+        .toList();
+  }
+
   /** Why this node is {@linkplain #shutOut shut out}; empty if it is not. */
   public Optional<String> refusal() {
     List<Finding> now = stops;

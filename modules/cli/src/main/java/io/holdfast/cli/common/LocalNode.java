@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.setup.Setup;
 
@@ -151,6 +152,15 @@ public final class LocalNode implements AutoCloseable {
    */
   public Optional<StorageException> refusalOf(String streamId) {
     return storage().fitness().refusal(Fitness.Access.STREAM_READ, streamId);
+  }
+
+  /** Why nodes refuse one of the selected streams. A scan would miss those without a row. */
+  public Optional<StorageException> refusalAmong(Predicate<String> isSelected) {
+    return refusalOf(
+        storage().fitness().refusedStreams().stream()
+            .filter(isSelected)
+            .findFirst()
+            .orElse(Fitness.ANY_STREAM));
   }
 
   /** The settled events of single streams. */

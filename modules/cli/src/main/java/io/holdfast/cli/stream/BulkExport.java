@@ -86,7 +86,6 @@ final class BulkExport {
   private final Tally ofStreams = new Tally();
   private final Tally ofActors = new Tally();
   private long emptyStreams;
-  private Optional<StorageException> refusal = Optional.empty();
   private long progressDueNanos = System.nanoTime();
 
   BulkExport(LocalNode node, ExportFolder folder, Consumer<String> tell) {
@@ -99,16 +98,12 @@ final class BulkExport {
     addAll(groups(prefix).read(StreamPlace.BEGINNING), id -> {});
   }
 
-  /** Returns the ids that have no stream. */
+  /** Returns the ids that have no stream, and have not lost one. */
   Set<String> addListed(Set<String> ids) {
     Set<String> unknown = new LinkedHashSet<>(ids);
     addAll(groups(/* prefix= */ "").readListed(ids), unknown::remove);
+    node.storage().fitness().refusedStreams().forEach(unknown::remove);
     return unknown;
-  }
-
-  /** Why nodes refuse the first of the chosen streams that they do not serve. */
-  Optional<StorageException> refusal() {
-    return refusal;
   }
 
   Result result() {
@@ -175,7 +170,6 @@ final class BulkExport {
               .formatted(id),
           StorageException.Effect.NONE);
     }
-    refusal = refusal.or(() -> node.refusalOf(id));
     StreamReply.Info info = StreamSummary.info(settled);
     long first = KeptEvents.firstVersion(info);
     long oldestMillis = KeptEvents.oldestMillis(info.metadata(), Instant.now());

@@ -111,6 +111,8 @@ final class ExportCommand extends OneStreamCommand {
         tell("Nothing was exported: the export is incomplete, so its files are deleted.");
         throw e;
       }
+      int exitCode =
+          exitCode(node.refusalAmong(id -> isIdFile ? listed.contains(id) : id.startsWith(id())));
       String keyspace = node.reads().keyspace().keyspace();
       if (!unknown.isEmpty()) {
         return absent(
@@ -128,7 +130,7 @@ final class ExportCommand extends OneStreamCommand {
       folder.complete();
       BulkExport.Result result = export.result();
       print(result, result::print);
-      return exitCode(export.refusal());
+      return exitCode;
     }
   }
 

@@ -24,6 +24,7 @@ import io.holdfast.internal.cassandra.schema.DamageRecord.Entry;
 import io.holdfast.internal.cassandra.schema.DamageRecord.Kind;
 import io.holdfast.test.TcpRelay;
 import io.holdfast.testkit.CassandraExtension;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -140,6 +141,27 @@ class AcceptLossTest {
 
       scene.run(0, "stream accept-loss Account|1 -y --save-to " + folder);
       scene.run(0, many + "/after --prefix Account|");
+    }
+  }
+
+  @Test
+  void anExportNamesAStreamThatHasLostItsRow(@TempDir Path folder) throws Exception {
+    try (TcpRelay relay = TcpRelay.start(CASSANDRA.contactPoint(), TcpRelay.Connection::plain);
+        Application node = scene.startBehind(relay)) {
+      node.append("Account|1", 1);
+      node.append("Account|2", 1);
+      scene.execute("DELETE FROM KS.streams WHERE persistence_id = 'Account|2'");
+      relay.cut();
+      await().until(() -> scene.isRefused(node, "Account|2") && scene.hasRecordedLoss());
+
+      Path ids = Files.writeString(folder.resolve("ids"), "Account|1\nAccount|2\n");
+      String many = "stream export --out " + folder;
+      for (String selection :
+          List.of("/a --prefix Account|", "/b --prefix Account|2", "/c --id-file " + ids)) {
+        assertThat(scene.run(1, many + selection).err())
+            .contains("may lack events: stream 'Account|2' is refused");
+      }
+      assertThat(savedLines(folder.resolve("c"))).hasSize(1);
     }
   }
 
