@@ -6,6 +6,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
