@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -150,9 +151,13 @@ final class Life {
     awaitWrite(List.of());
   }
 
-  /** Repeats a command until one is acknowledged, because a restart may lose commands. */
+  /**
+   * Repeats a command until one is acknowledged, because a restart may lose commands. The pauses
+   * double: at a fixed rate, slow writes would leave each wait a longer queue than the last one.
+   */
   private void awaitWrite(List<CompletableFuture<Void>> sent) {
     List<CompletableFuture<Void>> adds = new ArrayList<>(sent);
+    AtomicInteger polls = new AtomicInteger();
     await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
@@ -160,7 +165,7 @@ final class Life {
         .until(
             () -> {
               boolean isStored = adds.stream().anyMatch(CompletableFuture::isDone);
-              if (!isStored) {
+              if (!isStored && Integer.bitCount(polls.incrementAndGet()) == 1) {
                 adds.add(Counter.add(current(), 1));
               }
               return isStored;
