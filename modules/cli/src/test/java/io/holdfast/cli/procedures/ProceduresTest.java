@@ -43,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -184,10 +185,22 @@ class ProceduresTest {
         ConfigFactory.load(ConfigFactory.parseString(Datacenters.config(west, OPERATOR)));
     try (AllReplicas replicas = AllReplicas.connect(config, "holdfast")) {
       RestorePreparation preparation = new RestorePreparation(replicas);
+      CompletableFuture<Void> dropped = new CompletableFuture<>();
+      CompletableFuture<Void> lagging = new CompletableFuture<>();
+      // The lag begins at a change of the schema, because the reads before it need all replicas.
+      Consumer<String> progress =
+          step -> {
+            if (step.equals("Creating the tables")) {
+              dropped.complete(null);
+              lagging.join();
+            }
+          };
+      CompletableFuture<Void> run = CompletableFuture.runAsync(() -> preparation.run(progress));
+      get(CompletableFuture.anyOf(dropped, run));
       Object before = datacenters.nodetool.get(west, "SchemaVersion");
       east.pause();
-      CompletableFuture<Void> run = CompletableFuture.runAsync(() -> preparation.run(step -> {}));
       try {
+        lagging.complete(null);
         await().until(() -> !before.equals(datacenters.nodetool.get(west, "SchemaVersion")));
       } finally {
         east.resume();
