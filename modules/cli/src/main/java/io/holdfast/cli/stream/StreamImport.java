@@ -17,6 +17,7 @@ import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.EventRow.ActorEvent;
 import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
 import io.holdfast.internal.entity.StreamProperties;
+import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.SettledStream;
@@ -142,22 +143,38 @@ record StreamImport(String id, List<Line> lines, long after, SettledStream found
   private void checkEarlierIds(LocalNode node, boolean isMoved) {
     Map<String, List<Line>> byId =
         lines.stream().collect(groupingBy(line -> line.event().data().id()));
-    forEachEvent(
-        node,
-        found.deletedTo() + 1,
-        after,
-        row -> {
-          if (row.content() instanceof StreamEvent event) {
-            for (Line line : byId.getOrDefault(event.data().id(), List.of())) {
-              if (isMoved || isSame(row, line.event())) {
-                throw ImportFile.refusal(
-                    line.place(),
-                    "stream '%s' has this id at version %s; remove the line"
-                        .formatted(id, row.sequenceNr()));
-              }
+    try {
+      forEachEvent(
+          node,
+          found.deletedTo() + 1,
+          after,
+          row -> {
+            if (row.content() instanceof StreamEvent event) {
+              byId.getOrDefault(event.data().id(), List.of())
+                  .forEach(line -> checkSharedId(row, line, isMoved));
             }
-          }
-        });
+          });
+    } catch (RuntimeException e) {
+      // Damage is no evidence against lines that keep their versions.
+      if (isMoved || DamageException.in(e).isEmpty()) {
+        throw e;
+      }
+    }
+  }
+
+  private void checkSharedId(EventRow earlier, Line line, boolean isMoved) {
+    boolean isRepeat = isSame(earlier, line.event());
+    if (isRepeat || isMoved) {
+      throw ImportFile.refusal(
+          line.place(),
+          "stream '%s' has this id at version %s%s"
+              .formatted(
+                  id,
+                  earlier.sequenceNr(),
+                  isRepeat
+                      ? "; remove the line"
+                      : ", with other data or another time; give the line a new id, unless it repeats that event"));
+    }
   }
 
   private static boolean isSame(EventRow row, StoredForm event) {

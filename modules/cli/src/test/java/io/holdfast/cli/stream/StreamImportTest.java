@@ -330,8 +330,29 @@ class StreamImportTest {
             .append(AppendEventInput.of("Twice|2", NewEvent.of("Paid", "2").withId("pay"))));
 
     importing(0, export("Twice|1", "Twice|3"));
-    importing(0, lines(export("Twice|2", "Twice|3"), 2, 2));
+    String piece = lines(export("Twice|2", "Twice|3"), 2, 2);
+    assertThat(importing(2, piece, "--after=1"))
+        .contains("give the line a new id")
+        .doesNotContain("remove the line");
+    importing(0, piece);
     assertThat(stored("Twice|3")).hasSize(2);
+  }
+
+  @Test
+  void continuesAStreamThatLacksAnEarlierEvent() throws Exception {
+    node.append("Holed|1", 5);
+    String export = export("Holed|1", "Holed|2");
+    importing(0, lines(export, 1, 2));
+    importing(0, lines(export, 3, 4));
+    String delete =
+        "DELETE FROM %s.events WHERE persistence_id = 'Holed|2' AND partition_nr = 0 AND seq_nr = 2";
+    CASSANDRA.session().execute(delete.formatted(tool.keyspace()));
+
+    assertThat(importing(0, lines(export, 5, 5))).contains("Imported 1 event");
+    assertThat(tool.run("stream", "export", "Holed|2", "--from=5").out())
+        .hasLineCount(1);
+    // Another test verifies the shared keyspace.
+    get(node.store().deleteStream("Holed|2", ExpectedVersion.any()));
   }
 
   @Test
