@@ -98,11 +98,11 @@ final class BulkExport {
     addAll(groups(prefix).read(StreamPlace.BEGINNING), id -> {});
   }
 
-  /** Returns the ids that have no stream, and have not lost one. */
+  /** Returns the ids that have no stream, and cannot have lost one. */
   Set<String> addListed(Set<String> ids) {
     Set<String> unknown = new LinkedHashSet<>(ids);
     addAll(groups(/* prefix= */ "").readListed(ids), unknown::remove);
-    node.storage().fitness().refusedStreams().forEach(unknown::remove);
+    unknown.removeIf(id -> node.refusalOf(id).isPresent());
     return unknown;
   }
 

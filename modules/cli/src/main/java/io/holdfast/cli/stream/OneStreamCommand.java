@@ -22,15 +22,25 @@ abstract class OneStreamCommand extends KeyspaceCommand {
 
   @Override
   protected int run(KeyspaceReader keyspace) {
-    Optional<StreamOwnership> owner = new Reads(keyspace).owner(id);
+    Reads reads = new Reads(keyspace);
+    Optional<StreamOwnership> owner = reads.owner(id);
     if (owner.isEmpty()) {
-      return absent(
-          "There is no stream '%s' in keyspace '%s'. If its id has a |, put it in quotes."
-              .formatted(id, keyspace.keyspace()));
+      return absent(whyMissing(reads));
     }
     try (LocalNode node = LocalNode.start(keyspace)) {
       return run(node, owner.get());
     }
+  }
+
+  private String whyMissing(Reads reads) {
+    boolean isLost =
+        reads.get(keyspace -> keyspace.damage().read()).stream()
+            .anyMatch(one -> one.isLoss() && one.subject().equals(id));
+    return isLost
+        ? "Stream '%s' has lost its row in the table streams. If Cassandra cannot bring it back, run `holdfast stream accept-loss` for this stream."
+            .formatted(id)
+        : "There is no stream '%s' in keyspace '%s'. If its id has a |, put it in quotes."
+            .formatted(id, reads.keyspace().keyspace());
   }
 
   abstract int run(LocalNode node, StreamOwnership owner);

@@ -162,6 +162,29 @@ class AcceptLossTest {
             .contains("may lack events: stream 'Account|2' is refused");
       }
       assertThat(savedLines(folder.resolve("c"))).hasSize(1);
+      assertThat(scene.run(1, "stream export Account|2").err()).contains("accept-loss");
+      assertThat(scene.run(1, "stream export Account|3").err()).contains("There is no stream");
+    }
+  }
+
+  @Test
+  void anExportKeepsTheIntactStreamsAfterAWidespreadLoss(@TempDir Path folder) throws Exception {
+    try (TcpRelay relay = TcpRelay.start(CASSANDRA.contactPoint(), TcpRelay.Connection::plain);
+        Application node = scene.startBehind(relay)) {
+      List<String> lost = List.of("a", "b", "c", "d", "e", "f", "g");
+      node.append("intact", 1);
+      for (String stream : lost) {
+        node.append(stream, 1);
+      }
+      scene.execute("DELETE FROM KS.streams WHERE persistence_id IN ?", lost);
+      relay.cut();
+      await().until(() -> scene.rows("settings").toString().contains("widespread;"));
+
+      Path ids = Files.writeString(folder.resolve("ids"), "intact\na\n");
+      assertThat(scene.run(1, "stream export --out " + folder + "/out --id-file " + ids).err())
+          .contains("may lack events")
+          .doesNotContain("has no stream");
+      assertThat(savedLines(folder.resolve("out"))).hasSize(1);
     }
   }
 
