@@ -349,8 +349,7 @@ class StreamImportTest {
     CASSANDRA.session().execute(delete.formatted(tool.keyspace()));
 
     assertThat(importing(0, lines(export, 5, 5))).contains("Imported 1 event");
-    assertThat(tool.run("stream", "export", "Holed|2", "--from=5").out())
-        .hasLineCount(1);
+    assertThat(tool.run("stream", "export", "Holed|2", "--from=5").out()).hasLineCount(1);
     // Another test verifies the shared keyspace.
     get(node.store().deleteStream("Holed|2", ExpectedVersion.any()));
   }
