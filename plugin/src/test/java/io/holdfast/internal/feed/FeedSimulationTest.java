@@ -54,6 +54,12 @@ class FeedSimulationTest {
     assertNoViolation(seeds().limit(FAST_SEEDS));
   }
 
+  /** A change of the model or of the requests gives this seed another history. */
+  @Test
+  void repeatsNoBatchThatIsAdoptedAfterItsWriterHasRetired() {
+    assertNoViolation(LongStream.of(394_211_703));
+  }
+
   @Test
   @Tag("slow")
   void findsNoViolationWithMoreSeeds() {

@@ -70,12 +70,24 @@ final class PassedBatches {
     return lookUp(entry, /* orOriginal= */ true, /* ifGone= */ true);
   }
 
-  /** Whether the reader is past all adoptions that the pointers name for some batches of a row. */
+  /**
+   * Whether the reader is past all adoptions of some batches of a row in a finished log. The
+   * pointers name those that have begun. A void batch must have had one: its writer may retire
+   * while the stream's next owner has yet to store the pointer.
+   */
   CompletionStage<Boolean> includesAdoptions(UUID log, long position, Set<Long> batchKeys) {
     return logs.queries()
         .readPointers(log, LogRow.FIRST_POSITION, position + 1)
-        .thenApply(all -> adoptionsOf(batchKeys, all))
-        .thenCompose(adoptions -> Stages.results(adoptions, this::isPast))
+        .thenApply(all -> all.stream().filter(one -> batchKeys.contains(one.batch())).toList())
+        .thenCompose(
+            own ->
+                Stages.results(
+                    own,
+                    pointer ->
+                        switch (pointer.kind()) {
+                          case ADOPTING -> isPast(pointer);
+                          case VOID -> hasPassedAny(adoptionsOf(pointer.batch(), own));
+                        }))
         .thenApply(arePassed -> !arePassed.contains(false));
   }
 
@@ -86,11 +98,11 @@ final class PassedBatches {
         .thenApply(number -> pointer.position() < positions.firstNeeded(number));
   }
 
-  private static List<BatchPointer> adoptionsOf(Set<Long> batchKeys, List<BatchPointer> pointers) {
+  private static List<BatchPointer> adoptionsOf(long batchKey, List<BatchPointer> pointers) {
     return pointers.stream()
         .filter(
             pointer ->
-                pointer.kind() == BatchPointer.Kind.ADOPTING && batchKeys.contains(pointer.batch()))
+                pointer.kind() == BatchPointer.Kind.ADOPTING && pointer.batch() == batchKey)
         .toList();
   }
 
@@ -115,7 +127,7 @@ final class PassedBatches {
   private CompletionStage<List<BatchPointer>> pointersFor(StoredBatch batch) {
     long key = BatchPointer.keyOf(batch.entry());
     return pointersAt(batch.writer(), batch.logPosition())
-        .thenApply(all -> adoptionsOf(Set.of(key), all));
+        .thenApply(all -> adoptionsOf(key, all));
   }
 
   private CompletionStage<List<BatchPointer>> pointersAt(UUID log, long position) {
@@ -126,11 +138,15 @@ final class PassedBatches {
 
   private CompletionStage<Boolean> isInPassedRow(
       StoredBatch batch, List<BatchPointer> adoptions, boolean orOriginal) {
-    CompletionStage<Boolean> any = orOriginal ? hasPassedOriginal(batch) : completedFuture(false);
+    CompletionStage<Boolean> original =
+        orOriginal ? hasPassedOriginal(batch) : completedFuture(false);
+    return original.thenCompose(found -> found ? completedFuture(true) : hasPassedAny(adoptions));
+  }
+
+  private CompletionStage<Boolean> hasPassedAny(List<BatchPointer> adoptions) {
+    CompletionStage<Boolean> any = completedFuture(false);
     for (BatchPointer pointer : adoptions) {
-      any =
-          any.thenCompose(
-              found -> found ? completedFuture(true) : hasPassedAdoption(batch.entry(), pointer));
+      any = any.thenCompose(found -> found ? completedFuture(true) : hasPassedAdoption(pointer));
     }
     return any;
   }
@@ -146,21 +162,21 @@ final class PassedBatches {
         new Place(log, position), absent -> storage.readLog(log, position, 1));
   }
 
-  private CompletionStage<Boolean> hasPassedAdoption(LogEntry batch, BatchPointer pointer) {
+  private CompletionStage<Boolean> hasPassedAdoption(BatchPointer pointer) {
     return passedTo(pointer.log())
         .thenCompose(
-            end -> pointer.position() < end ? isAdopted(batch, pointer) : completedFuture(false));
+            end -> pointer.position() < end ? isAdopted(pointer) : completedFuture(false));
   }
 
   /** Reads the row, because its writer or a repair may have stored an empty one in its place. */
-  private CompletionStage<Boolean> isAdopted(LogEntry batch, BatchPointer pointer) {
+  private CompletionStage<Boolean> isAdopted(BatchPointer pointer) {
     return rowAt(pointer.log(), pointer.position())
         .thenCompose(
             found ->
                 found.isEmpty()
                     ? logs.queries().readKeptRow(pointer.log(), pointer.position())
                     : completedFuture(Optional.of(found.get(0))))
-        .thenApply(row -> row.isPresent() && row.get().adopted().stream().anyMatch(batch::isSame));
+        .thenApply(row -> row.isPresent() && row.get().adopted().stream().anyMatch(entry -> BatchPointer.keyOf(entry) == pointer.batch()));
   }
 
   private CompletionStage<Long> passedTo(UUID log) {
