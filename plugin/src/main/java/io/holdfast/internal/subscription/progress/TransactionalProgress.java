@@ -334,7 +334,7 @@ record TransactionalProgress(
               ? ifForeign.get()
               : new OffsetText(OffsetText.NONE, found.offset(), found.erased());
         };
-    return replaceInHandover(old, instance, toFrozen, Edit.NONE)
+    return replaceInHandover(old, instance, toFrozen, found -> Edit.NONE)
         .thenApply(
             stored -> stored.map(text -> text.offset().orElseGet(() -> old.beginningOf(instance))));
   }
@@ -356,6 +356,9 @@ record TransactionalProgress(
       int instance = newOffsets.size() > old.instances() ? newOffsets.size() - 1 - i : i;
       Edit inherit =
           owed -> inherited(old, instance).thenApply(own -> new Change(own, owed.minus(own)));
+      // An earlier attempt may have assigned this string, and replaced those that it inherits from.
+      Function<OffsetText, Edit> editOf =
+          found -> found.instances() == old.nextInstances() ? Edit.NONE : inherit;
       // A restore since the read of the cursor shows in the string of a former instance. One of
       // those comes last, and then runs all callbacks again.
       UnaryOperator<OffsetText> toNewOffset =
@@ -366,7 +369,7 @@ record TransactionalProgress(
                   : newOffsets.get(instance);
       Supplier<CompletionStage<Boolean>> replace =
           () ->
-              replaceInHandover(old, instance, toNewOffset, inherit).thenApply(Optional::isPresent);
+              replaceInHandover(old, instance, toNewOffset, editOf).thenApply(Optional::isPresent);
       isHandoverOn = isHandoverOn.thenCompose(on -> on ? replace.get() : completedFuture(false));
     }
     return isHandoverOn.thenApply(on -> on ? Optional.of(old.beginning()) : Optional.empty());
@@ -392,17 +395,19 @@ record TransactionalProgress(
    * never replaces an offset that the next generation has stored.
    */
   private CompletionStage<Optional<OffsetText>> replaceInHandover(
-      Subscription old, int instance, UnaryOperator<OffsetText> change, Edit edit) {
+      Subscription old, int instance, UnaryOperator<OffsetText> change, Function<OffsetText, Edit> editOf) {
     record Found(Optional<String> text, Subscription row) {}
     return transactions
         .offset(instance)
         .thenCompose(before -> local.read().thenApply(row -> new Found(before, row)))
         .thenCompose(
-            found ->
-                found.row().isHandoverOf(old)
-                    ? store(
-                        instance, found.text(), change.apply(OffsetText.parse(found.text())), edit)
-                    : completedFuture(Optional.empty()));
+            found -> {
+              if (!found.row().isHandoverOf(old)) {
+                return completedFuture(Optional.empty());
+              }
+              OffsetText before = OffsetText.parse(found.text());
+              return store(instance, found.text(), change.apply(before), editOf.apply(before));
+            });
   }
 
   private CompletionStage<Optional<OffsetText>> store(
