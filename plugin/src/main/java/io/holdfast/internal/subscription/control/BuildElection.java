@@ -146,8 +146,7 @@ public final class BuildElection {
   private CompletionStage<Evidence> findOut(HostingRule.Fact fact, Stored stored, Evidence known) {
     return switch (fact) {
       case LIFE ->
-          local
-              .report(/* instance= */ 0)
+          reportOfOthers()
               .thenApply(report -> Optional.of(observeLife(stored, report)))
               .thenApply(life -> new Evidence(life, known.hasBuild(), known.hasSubscription()));
       case BUILD_IN_CLUSTER ->
@@ -160,6 +159,13 @@ public final class BuildElection {
               .anyHasSubscription()
               .thenApply(has -> new Evidence(known.life(), known.hasBuild(), Optional.of(has)));
     };
+  }
+
+  /** The report of instance 0, unless it is still here, as it is while a call of it hangs. */
+  private CompletionStage<Optional<Progress>> reportOfOthers() {
+    return local.controls().containsKey(0)
+        ? completedFuture(Optional.empty())
+        : local.report(/* instance= */ 0);
   }
 
   /**
