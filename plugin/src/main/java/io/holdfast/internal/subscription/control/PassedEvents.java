@@ -121,21 +121,11 @@ final class PassedEvents {
     if (sought.isEmpty()) {
       return completedFuture(null);
     }
-    Map<String, List<ParkedEvent>> byStream =
-        sought.stream().collect(Collectors.groupingBy(ParkedEvent::streamId));
     IntSummaryStatistics slices =
-        byStream.keySet().stream().mapToInt(FeedFilter::sliceOf).summaryStatistics();
+        sought.stream().mapToInt(event -> FeedFilter.sliceOf(event.streamId())).summaryStatistics();
     return new RangeReads(
             local, local.selection(definition), new SliceRange(slices.getMin(), slices.getMax()))
-        .scan(
-            offset,
-            delivery -> {
-              for (ParkedEvent event : byStream.getOrDefault(delivery.streamId(), List.of())) {
-                if (delivery.isParkedAs(event) && sought.remove(event)) {
-                  ahead.add(event);
-                }
-              }
-              return !sought.isEmpty(); // Whether to scan on. An event that never comes is passed.
-            });
+        .ahead(offset, sought)
+        .thenAccept(ahead::addAll);
   }
 }

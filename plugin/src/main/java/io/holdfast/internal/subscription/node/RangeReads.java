@@ -10,6 +10,11 @@ import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.builds.Selection;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscription.reading.FeedReader;
+import io.holdfast.feed.ParkedEvent;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -55,6 +60,30 @@ public record RangeReads(LocalSubscription local, Selection selection, SliceRang
             filter.get(),
             InstanceSlices.within(from, slices),
             event -> selection.sort(event).thenApply(parts -> parts.stream().allMatch(reader)));
+  }
+
+  /**
+   * Those parked events that a reader at an offset has yet to pass. The feed keeps the order of a
+   * stream. So if a later event of its stream comes first, an event is passed, even if the feed
+   * repeats it afterwards. An event that never comes is passed, too.
+   */
+  public CompletionStage<Set<ParkedEvent>> ahead(FeedOffset offset, Set<ParkedEvent> events) {
+    Map<String, List<ParkedEvent>> byStream =
+        events.stream().collect(Collectors.groupingBy(ParkedEvent::streamId));
+    Set<ParkedEvent> sought = new HashSet<>(events);
+    Set<ParkedEvent> ahead = new HashSet<>();
+    Predicate<Delivery> seek =
+        delivery -> {
+          for (ParkedEvent event : byStream.getOrDefault(delivery.streamId(), List.of())) {
+            if (delivery.version() > event.version()) {
+              sought.remove(event);
+            } else if (delivery.isParkedAs(event) && sought.remove(event)) {
+              ahead.add(event);
+            }
+          }
+          return !sought.isEmpty();
+        };
+    return scan(offset, seek).thenApply(done -> ahead);
   }
 
   /**

@@ -24,6 +24,7 @@ import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -173,7 +174,7 @@ final class HandlerReplay {
             });
   }
 
-  /** Whether the instance will get the event again. If the offsets do not tell, the feed does. */
+  /** Whether the instance has yet to pass the event. If the offsets do not tell, the feed does. */
   private CompletionStage<Boolean> isAhead(Optional<String> stored, OwedEvents owed) {
     FeedOffset place = placeIn(stored).orElse(null);
     if (place == null
@@ -182,15 +183,9 @@ final class HandlerReplay {
       return completedFuture(false);
     }
     int slice = FeedFilter.sliceOf(event.streamId());
-    AtomicBoolean isFound = new AtomicBoolean();
     return new RangeReads(local, local.selection(definition), new SliceRange(slice, slice))
-        .scan(
-            place,
-            delivery -> {
-              isFound.compareAndSet(false, delivery.isParkedAs(event));
-              return !isFound.get();
-            })
-        .thenApply(done -> isFound.get());
+        .ahead(place, Set.of(event))
+        .thenApply(ahead -> !ahead.isEmpty());
   }
 
   /** The instance removes a resolution after it has changed the offset, so that is read again. */

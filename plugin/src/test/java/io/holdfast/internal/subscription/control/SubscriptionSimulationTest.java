@@ -90,6 +90,21 @@ class SubscriptionSimulationTest {
         .isEmpty();
   }
 
+  @Test
+  void aRepeatedHandoverKeepsTheOwedEvents() {
+    assertThat(failuresOf(LongStream.of(394_255_394, 394_256_383))).isEmpty();
+  }
+
+  @Test
+  void aHangingCallOfTheFormerBuildDoesNotHoldUpARollback() {
+    assertThat(failureOf(394_225_883)).isEmpty();
+  }
+
+  @Test
+  void replaysAParkedRepeatThatARestoreHasPutAheadOfLaterEvents() {
+    assertThat(failuresOf(LongStream.of(394_226_157, 394_236_276))).isEmpty();
+  }
+
   @ParameterizedTest
   @Tag("slow")
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
