@@ -147,8 +147,7 @@ public final class OffsetPruning {
 
   private CompletionStage<Void> check(Decided row, PassedBatches passed, Round round) {
     RegisteredWriter writer = logs.writers().get(row.writerNr);
-    if (writer.isFinished()
-        && positions.isFinished(row.writerNr)) {
+    if (writer.isFinished() && positions.isFinished(row.writerNr)) {
       return passed
           .includesAdoptions(writer.id(), row.position, Set.copyOf(row.batchKeys.values()))
           .thenAccept(

@@ -101,8 +101,7 @@ final class PassedBatches {
   private static List<BatchPointer> adoptionsOf(long batchKey, List<BatchPointer> pointers) {
     return pointers.stream()
         .filter(
-            pointer ->
-                pointer.kind() == BatchPointer.Kind.ADOPTING && pointer.batch() == batchKey)
+            pointer -> pointer.kind() == BatchPointer.Kind.ADOPTING && pointer.batch() == batchKey)
         .toList();
   }
 
@@ -126,8 +125,7 @@ final class PassedBatches {
 
   private CompletionStage<List<BatchPointer>> pointersFor(StoredBatch batch) {
     long key = BatchPointer.keyOf(batch.entry());
-    return pointersAt(batch.writer(), batch.logPosition())
-        .thenApply(all -> adoptionsOf(key, all));
+    return pointersAt(batch.writer(), batch.logPosition()).thenApply(all -> adoptionsOf(key, all));
   }
 
   private CompletionStage<List<BatchPointer>> pointersAt(UUID log, long position) {
@@ -164,8 +162,7 @@ final class PassedBatches {
 
   private CompletionStage<Boolean> hasPassedAdoption(BatchPointer pointer) {
     return passedTo(pointer.log())
-        .thenCompose(
-            end -> pointer.position() < end ? isAdopted(pointer) : completedFuture(false));
+        .thenCompose(end -> pointer.position() < end ? isAdopted(pointer) : completedFuture(false));
   }
 
   /** Reads the row, because its writer or a repair may have stored an empty one in its place. */
@@ -176,7 +173,11 @@ final class PassedBatches {
                 found.isEmpty()
                     ? logs.queries().readKeptRow(pointer.log(), pointer.position())
                     : completedFuture(Optional.of(found.get(0))))
-        .thenApply(row -> row.isPresent() && row.get().adopted().stream().anyMatch(entry -> BatchPointer.keyOf(entry) == pointer.batch()));
+        .thenApply(
+            row ->
+                row.isPresent()
+                    && row.get().adopted().stream()
+                        .anyMatch(entry -> BatchPointer.keyOf(entry) == pointer.batch()));
   }
 
   private CompletionStage<Long> passedTo(UUID log) {

@@ -6,19 +6,19 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.builds.Selection;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscription.reading.FeedReader;
-import io.holdfast.feed.ParkedEvent;
 import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Reads the feed for a range of slices, usually the streams of one instance. After a rollback, the

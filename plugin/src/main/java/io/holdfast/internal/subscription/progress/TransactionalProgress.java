@@ -395,7 +395,10 @@ record TransactionalProgress(
    * never replaces an offset that the next generation has stored.
    */
   private CompletionStage<Optional<OffsetText>> replaceInHandover(
-      Subscription old, int instance, UnaryOperator<OffsetText> change, Function<OffsetText, Edit> editOf) {
+      Subscription old,
+      int instance,
+      UnaryOperator<OffsetText> change,
+      Function<OffsetText, Edit> editOf) {
     record Found(Optional<String> text, Subscription row) {}
     return transactions
         .offset(instance)
