@@ -403,7 +403,8 @@ final class ModelDatabase {
   }
 
   EventHandling handling(World.Machine machine, Ledger ledger) {
-    ModelConnections connections = new ModelConnections(world, () -> wasInterrupted);
+    ModelConnections connections =
+        new ModelConnections(world, () -> wasInterrupted || rows.requests.mayHaveInterrupted);
     long limit = hasTimeout ? TIMEOUT.toMillis() : Integer.MAX_VALUE;
     FeedBatchHandler plain =
         events -> {

@@ -38,6 +38,9 @@ final class SimulatedRequests {
   /** By request, the token of the answer. A second token means that the request has run again. */
   private final Map<String, UUID> answers = new HashMap<>();
 
+  /** A skip interrupts calls that hang. */
+  boolean mayHaveInterrupted;
+
   SimulatedRequests(World world, ModelRows rows) {
     this.world = world;
     this.rows = rows;
@@ -97,7 +100,10 @@ final class SimulatedRequests {
     String offer = json.path("offer").asText();
     switch (json.path("step").asText()) {
       case "ASKED", "OFFERED" -> {}
-      case "ACCEPTED" -> accepted.putIfAbsent(id, offer);
+      case "ACCEPTED" -> {
+        accepted.putIfAbsent(id, offer);
+        mayHaveInterrupted |= json.path("request").path("kind").asText().equals("skip");
+      }
       default ->
           world.require(
               offer.equals(accepted.get(id))
