@@ -54,10 +54,17 @@ class FeedSimulationTest {
     assertNoViolation(seeds().limit(FAST_SEEDS));
   }
 
-  /** A change of the model or of the requests gives this seed another history. */
+  /**
+   * A change of the model or of the requests gives this seed, and the next ones, other histories.
+   */
   @Test
   void repeatsNoBatchThatIsAdoptedAfterItsWriterHasRetired() {
     assertNoViolation(LongStream.of(394_211_703));
+  }
+
+  @Test
+  void awaitsNoEventWhosePlaceItHasPassedDuringTheVerdict() {
+    assertNoViolation(LongStream.of(394_219_117, 394_221_666, 394_228_071));
   }
 
   @Test

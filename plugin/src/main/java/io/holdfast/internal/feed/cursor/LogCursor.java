@@ -262,6 +262,7 @@ public final class LogCursor {
       }
       hasMoved = true;
       int firstAdded = wanted.size();
+      undecidedRows.taken(taken.row());
       rows.pass(taken, /* isDecided= */ false, /* missing= */ List.of(), wanted);
       room -= sizeOf(wanted.subList(firstAdded, wanted.size()));
       if (merge.ids().contains(taken.writer())) {

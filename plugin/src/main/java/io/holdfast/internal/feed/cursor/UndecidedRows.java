@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,10 +69,23 @@ final class UndecidedRows {
     /** By index; null until the reader can pass the row with them. */
     @Nullable List<Verdict> verdicts;
 
+    /** The row's streams that were in no row taken since verdicts were last requested. */
+    final Set<String> quietStreams = new HashSet<>();
+
     Wait(UUID writer, LogRow row, Moment since) {
       this.writer = writer;
       this.row = row;
       this.since = since;
+    }
+
+    /**
+     * Whether the reader may have passed the place of an event since it was found missing. That
+     * event must not be awaited: it would come again, or in addition to the one that replaced it.
+     */
+    boolean isOutdated(List<Verdict> found) {
+      return IntStream.range(0, found.size())
+          .filter(index -> found.get(index) == Verdict.UNREVOKED)
+          .anyMatch(index -> !quietStreams.contains(row.entries().get(index).persistenceId()));
     }
   }
 
@@ -151,6 +165,8 @@ final class UndecidedRows {
       return;
     }
     wait.isInFlight = true;
+    wait.verdicts = null;
+    wait.row.entries().forEach(entry -> wait.quietStreams.add(entry.persistenceId()));
     wait.since = node.clocks().now();
     IntPredicate isWanted = index -> selection.needs(merge.numberOf(wait.writer), wait.row, index);
     steps.then(
@@ -183,6 +199,16 @@ final class UndecidedRows {
       stalls.inDoubt(writer, row, index);
     } else if (verdict == Verdict.UNREVOKED) {
       stalls.unrevoked(writer, row, index);
+    }
+  }
+
+  /** Must be called for each row that the reader takes. */
+  void taken(LogRow row) {
+    for (Wait wait : waits.values()) {
+      if (!wait.quietStreams.isEmpty()) {
+        row.entries().forEach(entry -> wait.quietStreams.remove(entry.persistenceId()));
+        row.adopted().forEach(entry -> wait.quietStreams.remove(entry.persistenceId()));
+      }
     }
   }
 
@@ -238,8 +264,12 @@ final class UndecidedRows {
     forgetDecided(merge);
     boolean hasPassed = false;
     for (Wait wait : waits.values()) {
-      if (wait.verdicts != null && !rows.holdsRow() && isStillUndecided(merge, wait)) {
-        pass(merge, rows, wait, wait.verdicts, wanted);
+      List<Verdict> verdicts = wait.verdicts;
+      if (verdicts != null
+          && !wait.isOutdated(verdicts)
+          && !rows.holdsRow()
+          && isStillUndecided(merge, wait)) {
+        pass(merge, rows, wait, verdicts, wanted);
         hasPassed = true;
       }
     }
@@ -260,6 +290,7 @@ final class UndecidedRows {
         missing.add(new Awaited(place, wait.writer, wait.row));
       }
     }
+    taken(wait.row);
     rows.pass(merge.decide(wait.writer, leftOut), /* isDecided= */ true, missing, wanted);
   }
 }
