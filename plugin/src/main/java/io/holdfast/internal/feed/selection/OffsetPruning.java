@@ -10,10 +10,8 @@ import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.feed.logs.LogCache;
-import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.order.ReadingPositions;
 import io.holdfast.internal.feed.selection.DecidedRows.Decided;
-import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.MergedLogs.Taken;
 import io.holdfast.internal.writerlog.RegisteredWriter;
@@ -67,7 +65,7 @@ public final class OffsetPruning {
   private final LogCache logs;
   private final DecidedRows decided;
   private final ReadingPositions positions;
-  private final SoughtKeys sought;
+  private final RowSelection selection;
   private final Clocks clocks;
   private final Set<Long> passedLimits = new HashSet<>();
 
@@ -79,7 +77,7 @@ public final class OffsetPruning {
   public OffsetPruning(LogCache logs, RowSelection selection, Clocks clocks) {
     this.clocks = clocks;
     this.logs = logs;
-    this.sought = selection.filter().keys();
+    this.selection = selection;
     this.decided = selection.decided();
     this.positions = selection.positions();
   }
@@ -116,7 +114,6 @@ public final class OffsetPruning {
   }
 
   private List<CompletionStage<Void>> beginChecks(Round round) {
-    LogPositions reached = positions.current();
     List<CompletionStage<Void>> checks = new ArrayList<>();
     for (long number : positions.closed()) {
       if (!passedLimits.contains(number)) {
@@ -130,7 +127,7 @@ public final class OffsetPruning {
     if (outage != null
         || Long.bitCount(unrelatedRows) == 1
         || unrelatedRows % MAX_ROWS_BETWEEN_CHECKS == 0) {
-      PassedBatches passed = new PassedBatches(logs, reached, sought);
+      PassedBatches passed = new PassedBatches(logs, selection);
       decided.all().forEach(row -> checks.add(check(row, passed, round)));
     }
     return checks;

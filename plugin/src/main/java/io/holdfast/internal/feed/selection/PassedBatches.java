@@ -8,7 +8,6 @@ import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.LogPositions;
-import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.KnownWriters;
@@ -50,11 +49,12 @@ final class PassedBatches {
   private final PassedOriginals originals;
   private final Map<UUID, CompletionStage<Long>> passedTo = new ConcurrentHashMap<>();
 
-  PassedBatches(LogCache logs, LogPositions positions, SoughtKeys sought) {
-    this.originals = new PassedOriginals(logs, positions.awaited(), sought);
+  PassedBatches(LogCache logs, RowSelection reader) {
+    this.originals =
+        new PassedOriginals(logs, reader.awaited().with(any -> true), reader.filter().keys());
     this.logs = logs;
     this.storage = logs.storage();
-    this.positions = positions;
+    this.positions = reader.positions().current();
   }
 
   /**

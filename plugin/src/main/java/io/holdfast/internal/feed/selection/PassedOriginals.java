@@ -8,7 +8,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.log.LogPage;
 import io.holdfast.internal.feed.logs.LogCache;
-import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.feed.selection.AwaitedEntries.Awaited;
 import io.holdfast.internal.feed.summary.NeededRows;
 import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.writerlog.LogRow;
@@ -32,11 +32,11 @@ final class PassedOriginals {
 
   private final LogCache logs;
   private final LogStorage storage;
-  private final List<EntryPlace> awaited;
+  private final List<Awaited> awaited;
   private final SoughtKeys sought;
   private final Map<Page, CompletionStage<List<LogRow>>> pages = new ConcurrentHashMap<>();
 
-  PassedOriginals(LogCache logs, List<EntryPlace> awaited, SoughtKeys sought) {
+  PassedOriginals(LogCache logs, List<Awaited> awaited, SoughtKeys sought) {
     this.logs = logs;
     this.storage = logs.storage();
     this.awaited = awaited;
@@ -49,6 +49,7 @@ final class PassedOriginals {
    */
   CompletionStage<Boolean> contains(StoredBatch batch, long passedTo) {
     return passedTo <= batch.logPosition()
+            || awaited.stream().map(Awaited::entry).anyMatch(batch.entry()::isSame)
         ? completedFuture(false)
         : search(batch, batch.logPosition(), passedTo);
   }
@@ -59,7 +60,7 @@ final class PassedOriginals {
         .thenCompose(
             found -> {
               if (found.isPresent() && found.get().isAcknowledged()) {
-                return completedFuture(wasDelivered(batch.writer(), found.get(), passedTo));
+                return completedFuture(wasDelivered(found.get(), passedTo));
               }
               boolean isEarlier = found.isEmpty() && start > batch.logPosition();
               return storage
@@ -94,15 +95,10 @@ final class PassedOriginals {
   }
 
   /** The reader may have seen a voiding row that is lost by now, so no row may be filled. */
-  private boolean wasDelivered(UUID log, LogSearch.Found entry, long passedTo) {
+  private static boolean wasDelivered(LogSearch.Found entry, long passedTo) {
     List<LogRow> read = entry.page();
     return entry.position() < passedTo
-        && !awaited.contains(new EntryPlace(numberOf(log), entry.position(), entry.index()))
         && IntStream.range(1, read.size()).noneMatch(i -> read.get(i).mayBeFilled(read.get(i - 1)));
-  }
-
-  private long numberOf(UUID log) {
-    return logs.writers().numberOf(log).orElse(0);
   }
 
   /**
@@ -111,10 +107,6 @@ final class PassedOriginals {
    */
   private CompletionStage<Boolean> wasPassedAndDeleted(
       StoredBatch batch, long begin, long passedTo) {
-    long number = numberOf(batch.writer());
-    if (awaited.stream().anyMatch(entry -> entry.writer() == number && entry.position() < begin)) {
-      return completedFuture(false);
-    }
     return storage
         .isUnlogged(batch.entry())
         .thenCompose(

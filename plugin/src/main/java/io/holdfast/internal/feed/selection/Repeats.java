@@ -112,8 +112,7 @@ public final class Repeats {
     if (suspects.isEmpty()) {
       return completedFuture(repeated);
     }
-    PassedBatches passed =
-        new PassedBatches(logs, selection.positions().current(), selection.filter().keys());
+    PassedBatches passed = new PassedBatches(logs, selection);
     // Any entry repeats a passed adoption. An adoption also repeats a passed original, but only a
     // complete list of awaited entries shows that the original was delivered; see PositionInRow.
     boolean checksOriginal = adopts && (resumed == null || resumed.keepsAwaited());
