@@ -16,8 +16,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  * entries, claims, deletions, closed logs, summaries and retention. Requests are slow, late or
  * refused, and processes freeze, crash and stop. Every reader must get each acknowledged event, in
  * its stream's order, and no event that vanishes. It must do so also while the disk is full. No
- * event comes twice from the logs, at whichever offset a reader resumes. An offset expires only if
- * a deleted row after it has an entry for its reader.
+ * event comes twice from the logs, at whichever offset a reader resumes, unless {@link
+ * ModelLogs#isBeyondLoweredLimit}. An offset expires only if a deleted row after it has an entry
+ * for its reader.
  *
  * <p>Left to the search of the fence: replicas and transactions. Tested live: lanes, copies, merged
  * offsets, the reads of events, and {@code StreamGroups}.
@@ -65,6 +66,11 @@ class FeedSimulationTest {
   @Test
   void awaitsNoEventWhosePlaceItHasPassedDuringTheVerdict() {
     assertNoViolation(LongStream.of(394_219_117, 394_221_666, 394_228_071));
+  }
+
+  @Test
+  void repeatsNoBatchOfDeletedRowsWhileItAwaitsAnother() {
+    assertNoViolation(LongStream.of(394_237_827));
   }
 
   @Test

@@ -43,6 +43,7 @@ abstract class ModelLogs implements LogStorage, LogQueries {
     long begin = LogRow.FIRST_POSITION;
     long deletedTo = LogRow.FIRST_POSITION;
     long limit = Long.MAX_VALUE;
+    long limitWhenClosed;
     Optional<Seal> seal = Optional.empty();
   }
 
@@ -77,6 +78,18 @@ abstract class ModelLogs implements LogStorage, LogQueries {
   Stream<LogEntry> entries(UUID writer, long from) {
     return log(writer).rows.tailMap(from).values().stream()
         .flatMap(row -> Stream.concat(row.entries().stream(), row.adopted().stream()));
+  }
+
+  /**
+   * Whether a paused node has moved the limit of a closed log before the batch's entry. The manual
+   * says that such a batch may be repeated.
+   */
+  boolean isBeyondLoweredLimit(LogEntry batch) {
+    return logs.values().stream()
+        .filter(log -> log.limit < log.limitWhenClosed)
+        .flatMap(log -> log.rows.subMap(log.limit, log.limitWhenClosed).values().stream())
+        .flatMap(row -> Stream.concat(row.entries().stream(), row.adopted().stream()))
+        .anyMatch(batch::isSame);
   }
 
   List<LogRow> page(UUID writer, long from, int maxRows) {
@@ -228,6 +241,7 @@ abstract class ModelLogs implements LogStorage, LogQueries {
 
   @Override
   public CompletionStage<Boolean> closeLog(UUID writer, long number, long end, Instant now) {
+    log(writer).limitWhenClosed = Math.max(log(writer).limitWhenClosed, log(writer).limit);
     return completedFuture(change(number, now, OptionalLong.of(end), 0, Closing.CLOSED));
   }
 

@@ -361,7 +361,9 @@ final class SimulatedReader {
       }
       for (long next = part.fromSequenceNr(); next <= entry.lastSequenceNr(); next++) {
         String id = entry.persistenceId();
-        if (next > world.keyspace.deletedTo(id) && !fromLogs.add(id + next)) {
+        if (next > world.keyspace.deletedTo(id)
+            && !fromLogs.add(id + next)
+            && !world.keyspace.isBeyondLoweredLimit(entry)) {
           world.violate("a repeat: " + SimulatedReader.this + " gets " + entry);
         }
         deliver(id, next, row.offsetAfter(part, next));
