@@ -56,6 +56,7 @@ public final class Adoption {
   private final Map<String, Long> suspects = new ConcurrentHashMap<>();
 
   private final Queue<String> toClaim = new ConcurrentLinkedQueue<>();
+  private final Map<String, Long> epochsToEnd = new ConcurrentHashMap<>();
   private final Queue<LogProof.Result> toLog = new ConcurrentLinkedQueue<>(); // without a claim
   private volatile @Nullable Throwable failure;
 
@@ -140,15 +141,16 @@ public final class Adoption {
   }
 
   /**
-   * Inspects streams whose claimer may have died after its revocation. Each is claimed if it still
-   * has the revoked epoch. The stage never fails.
+   * Inspects streams whose claimer may have died after its revocation. Each is claimed only while
+   * it has the revoked epoch, because the claimer may just be slow. The stage never fails.
    */
   public CompletionStage<Void> inspectRevoked(Map<String, Long> epochsByStream) {
     return forEachRow(
         epochsByStream.keySet(),
         (id, row) -> {
-          if (row.hasEpoch(epochsByStream.getOrDefault(id, 0L))) {
-            toClaim.add(id);
+          long epoch = epochsByStream.getOrDefault(id, 0L);
+          if (row.hasEpoch(epoch)) {
+            epochsToEnd.put(id, epoch);
           }
           return completedFuture(row);
         });
@@ -197,12 +199,16 @@ public final class Adoption {
 
   /** If a claim stays in doubt, the temporary writer is not retired, so a later sweep finds it. */
   private CompletionStage<Void> claimAndLog() {
-    if (toClaim.isEmpty() && toLog.isEmpty()) {
+    if (toClaim.isEmpty() && epochsToEnd.isEmpty() && toLog.isEmpty()) {
       return completedFuture(null);
     }
     Writer<?> writer = temporaryWriter.get();
     return tryEach(toClaim, writer::recover) // A recovery claims the stream.
-        .thenCompose(claimed -> tryEach(toLog, writer::logAgain))
+        .thenCompose(
+            claimed ->
+                tryEach(
+                    epochsToEnd.entrySet(), one -> writer.endEpoch(one.getKey(), one.getValue())))
+        .thenCompose(ended -> tryEach(toLog, writer::logAgain))
         .thenRun(writer::close) // Only stops its retries; end() retires it, unless the step fails.
         .thenCompose(
             done -> writer.end(doubts -> doubts.isEmpty() ? completedFuture(null) : failIfAny()));

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Takes a stream over from its previous owner, which may be dead, paused or still writing. The
@@ -80,6 +81,18 @@ final class Claim {
   /** The head of the new epoch, and the batch that ends there unless it is deleted. */
   private record End(long head, Optional<StoredBatch> lastBatch) {}
 
+  /**
+   * @param number counts from 1
+   * @param mayTake whether the claim wants the stream from the owner that a row shows
+   */
+  private record Attempt(int number, Predicate<StreamOwnership> mayTake) {
+    static final Attempt FIRST = new Attempt(1, anyOwner -> true);
+
+    Attempt next() {
+      return new Attempt(number + 1, mayTake);
+    }
+  }
+
   private final FenceStorage<?> storage;
   private final UUID writer;
   private final Clocks clocks;
@@ -128,12 +141,36 @@ final class Claim {
             && !previous.names(writer); // neither as the owner nor as a bidder
     CompletionStage<Optional<ColdStreams.SealedEnd>> sealedEnd =
         mayBid ? cold.findSealedEnd(stream, previous) : completedFuture(Optional.empty());
-    return sealedEnd
-        .thenCompose(end -> end.isPresent() ? bid(stream, end.get()) : contest(stream, previous, 1))
-        .whenComplete(
-            (claimed, failure) ->
-                listener.claimed(
-                    stream.persistenceId, previous, clocks.nanosSince(began), failure));
+    CompletionStage<CachedStream> claim =
+        sealedEnd.thenCompose(
+            end ->
+                end.isPresent()
+                    ? bid(stream, end.get())
+                    : contest(stream, previous, Attempt.FIRST));
+    return reported(claim, stream, previous, began);
+  }
+
+  /**
+   * Makes a full claim, but only to end that epoch. If another claim has done so, this one gives
+   * way, and fails with a {@link StreamTakenException}. That is as safe as a claimer's death.
+   */
+  CompletionStage<CachedStream> endEpoch(
+      CachedStream stream, StreamOwnership previous, long epoch) {
+    Moment began = clocks.now();
+    stream.forget();
+    // If the row names this writer, an earlier attempt has taken the stream, and must be finished.
+    Attempt first = new Attempt(1, row -> row.hasEpoch(epoch) || row.names(writer));
+    return reported(contest(stream, previous, first), stream, previous, began);
+  }
+
+  private CompletionStage<CachedStream> reported(
+      CompletionStage<CachedStream> claim,
+      CachedStream stream,
+      StreamOwnership previous,
+      Moment began) {
+    return claim.whenComplete(
+        (claimed, failure) ->
+            listener.claimed(stream.persistenceId, previous, clocks.nanosSince(began), failure));
   }
 
   /** The cheap way. A sealed owner writes no more, and has logged all its batches. */
@@ -152,26 +189,32 @@ final class Claim {
                         stream
                             .endTakeover(outcome.won().get(), content)
                             .reportTo(storage, /* transaction= */ null))
-                    : contest(stream, outcome.row().orElseThrow(), /* attempt= */ 1));
+                    : contest(stream, outcome.row().orElseThrow(), Attempt.FIRST));
   }
 
   /** Begins step 1. The flag holds only until another conditional write sets an epoch. */
   private CompletionStage<CachedStream> contest(
-      CachedStream stream, StreamOwnership found, int attempt) {
+      CachedStream stream, StreamOwnership found, Attempt attempt) {
+    if (!attempt.mayTake().test(found)) {
+      return CompletableFuture.failedFuture(
+          new StreamTakenException(
+              "another writer has claimed stream '%s' first".formatted(stream.persistenceId),
+              StorageException.Effect.NONE));
+    }
     return storage
         .contest(stream.persistenceId, found.claimedEpoch())
         .thenCompose(flagged -> storage.readOwnership(stream.persistenceId))
         .thenApply(Optional::orElseThrow)
         .thenCompose(
             row ->
-                row.claimedEpoch() == found.claimedEpoch()
+                row.claimedEpoch() == found.claimedEpoch() && attempt.mayTake().test(row)
                     ? revokeAndTake(stream, row, attempt)
                     : retry(stream, attempt));
   }
 
   /** The rest of step 1, and steps 2–5. */
   private CompletionStage<CachedStream> revokeAndTake(
-      CachedStream stream, StreamOwnership previous, int attempt) {
+      CachedStream stream, StreamOwnership previous, Attempt attempt) {
     String persistenceId = stream.persistenceId;
     Moment revokedAt = clocks.now();
     return revoke(persistenceId, previous)
@@ -183,7 +226,7 @@ final class Claim {
   }
 
   private CompletionStage<CachedStream> proveAndTake(
-      CachedStream stream, StreamOwnership previous, End end, Moment revokedAt, int attempt) {
+      CachedStream stream, StreamOwnership previous, End end, Moment revokedAt, Attempt attempt) {
     return prove(previous, end)
         .thenCompose(
             proved ->
@@ -304,7 +347,7 @@ final class Claim {
       StreamOwnership previous,
       long head,
       LogProof.Result proved,
-      int attempt) {
+      Attempt attempt) {
     long epoch = epochs.next(previous.epoch());
     StreamOwnership taken = previous.takenBy(writer, epoch, head);
     stream.beginTakeover(previous, epoch, head);
@@ -358,9 +401,9 @@ final class Claim {
                         : storage.deleteEvents(persistenceId, first - 1, deletedTo, epoch));
   }
 
-  private CompletionStage<CachedStream> retry(CachedStream stream, int attempt) {
-    listener.claimRepeated(stream.persistenceId, attempt);
-    if (attempt == MAX_ATTEMPTS) {
+  private CompletionStage<CachedStream> retry(CachedStream stream, Attempt attempt) {
+    listener.claimRepeated(stream.persistenceId, attempt.number());
+    if (attempt.number() == MAX_ATTEMPTS) {
       return CompletableFuture.failedFuture(
           new StorageException(
               "stream '%s' was taken by other writers %s times while this one claimed it; try again later"
@@ -369,6 +412,6 @@ final class Claim {
     }
     return storage
         .readOwnership(stream.persistenceId)
-        .thenCompose(current -> contest(stream, current.orElseThrow(), attempt + 1));
+        .thenCompose(current -> contest(stream, current.orElseThrow(), attempt.next()));
   }
 }

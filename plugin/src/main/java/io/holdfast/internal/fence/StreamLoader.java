@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.errors.StreamTakenException;
@@ -139,6 +140,22 @@ final class StreamLoader {
     return isStillOwned(stream, asked, Preview.unused())
         .thenCompose(
             mine -> mine ? completedFuture(stream) : refresh(stream, /* isRecovery= */ true));
+  }
+
+  /** Claims the stream while it has that epoch. Completes also if another claim ends the epoch. */
+  CompletionStage<?> endEpoch(CachedStream stream, long epoch) {
+    return storage
+        .readOwnership(stream.persistenceId)
+        .thenCompose(
+            row ->
+                row.isPresent() && row.get().hasEpoch(epoch)
+                    ? claim.endEpoch(stream, row.get(), epoch)
+                    : completedFuture(stream))
+        .exceptionallyCompose(
+            failure ->
+                Stages.unwrap(failure) instanceof StreamTakenException
+                    ? completedFuture(stream)
+                    : failedFuture(failure));
   }
 
   /** Answers a query from the cache if a fence read confirms it, and otherwise from storage. */

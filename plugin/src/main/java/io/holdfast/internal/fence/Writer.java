@@ -451,6 +451,15 @@ public final class Writer<R> {
     return fence.isLogClosed();
   }
 
+  /**
+   * Completes a claim that has revoked that epoch. Unlike a recovery, this never takes the stream
+   * from a later owner, whose own claim has settled the epoch's batches.
+   */
+  CompletionStage<Void> endEpoch(String persistenceId, long epoch) {
+    return inOrder(
+        persistenceId, stream -> loader.endEpoch(stream, epoch).thenApply(ended -> null));
+  }
+
   /** Logs settled batches of other writers that no log shows as acknowledged, without a claim. */
   CompletionStage<Void> logAgain(LogProof.Result proof) {
     log.addDependencies(proof.after());

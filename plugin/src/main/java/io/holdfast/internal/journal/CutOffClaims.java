@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A reader cannot tell whether B will keep event 5, and waits. If nobody uses the stream
  *       again, it would wait for ever. So it publishes an {@link UnsettledStream}.
  *   <li>The journal passes that to {@link #add}. After {@link #DELAY}, an {@link Adoption} claims
- *       the stream. The delay only spares a slow claimer: a claim is safe at any time.
+ *       the stream, unless B or another node takes it first. The delay only spares a slow claimer:
+ *       a claim is safe at any time.
  * </ol>
  */
 public final class CutOffClaims {

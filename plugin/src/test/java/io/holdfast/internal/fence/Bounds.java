@@ -57,6 +57,7 @@ final class Bounds {
   private boolean restarts;
   private int rivalsFrom;
   private boolean fullClaimer;
+  private boolean cutOffClaim;
   private int coldReads;
   private boolean hedge;
   private boolean resend;
@@ -126,6 +127,7 @@ final class Bounds {
     copy.restarts = restarts;
     copy.rivalsFrom = rivalsFrom;
     copy.fullClaimer = fullClaimer;
+    copy.cutOffClaim = cutOffClaim;
     copy.coldReads = coldReads;
     copy.hedge = hedge;
     copy.resend = resend;
@@ -380,6 +382,15 @@ final class Bounds {
   /** The last writer makes only full claims, as if it had missed each seal. */
   Bounds withFullClaimer() {
     return with("a full claimer", copy -> copy.fullClaimer = true);
+  }
+
+  /** The last writer only completes a claim that seems to be cut off. */
+  Bounds withCutOffClaim() {
+    return with("a cut-off claim", copy -> copy.cutOffClaim = true);
+  }
+
+  boolean completesClaim(int writer) {
+    return cutOffClaim && writer == writers - 1;
   }
 
   /** The last actor may read the stream without recovering it. */

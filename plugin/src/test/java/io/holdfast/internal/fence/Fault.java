@@ -129,6 +129,8 @@ enum Fault {
   DELETED_TAKEN_FOR_MISSING,
   /** A writer is put on the list of writers only with the first row of its log. */
   LISTED_WITH_FIRST_ROW,
+  /** A writer completes a cut-off claim by a recovery, which takes the stream from any owner. */
+  CUT_OFF_CLAIM_RECOVERS,
   /** A sweep looks only for batches of the stream's present epoch. */
   SWEEP_STOPS_AT_HEAD,
   /** A writer is not told that its log is closed. */

@@ -130,6 +130,26 @@ class FencingSearchTest {
     findsNoViolation(bounds);
   }
 
+  private static Bounds cutOffClaim(int writers) {
+    return takeover(Bounds.of(writers, 1, 1)).withCutOffClaim();
+  }
+
+  static List<Bounds> cutOffClaimBounds() {
+    return List.of(
+        cutOffClaim(3).withFailures(1),
+        cutOffClaim(3).withQuietWriter().withFeed(1).withSweep(),
+        cutOffClaim(3).withQuietWriter().withResend(),
+        cutOffClaim(2).withDeletions(1).withFeed(1).withSweep(),
+        rivals().withCutOffClaim());
+  }
+
+  @ParameterizedTest
+  @MethodSource("cutOffClaimBounds")
+  @Tag("slow")
+  void aCutOffClaimEndsOnlyItsEpoch(Bounds bounds) {
+    assertNoViolation(bounds, 100);
+  }
+
   private static Bounds closing(int writers, int activations, int writes) {
     return Bounds.of(writers, activations, writes).withFeed(1).withClosing();
   }
@@ -740,6 +760,7 @@ class FencingSearchTest {
         Arguments.of(Fault.DELETED_TAKEN_FOR_MISSING, deleted),
         Arguments.of(Fault.LISTED_WITH_FIRST_ROW, Bounds.of(1, 1, 1).withFeed(1).withSweep()),
         Arguments.of(Fault.SWEEP_STOPS_AT_HEAD, once.withFeed(1).withQuietWriter().withSweep()),
+        Arguments.of(Fault.CUT_OFF_CLAIM_RECOVERS, cutOffClaim(3)),
         Arguments.of(Fault.CLOSED_WITHOUT_NOTICE, closing(1, 1, 1)),
         Arguments.of(Fault.CLOSED_WITHOUT_SWEEP, closing(1, 1, 1)),
         Arguments.of(Fault.END_READ_BEFORE_SWEEP, closing(1, 1, 1)),
@@ -837,6 +858,7 @@ class FencingSearchTest {
         once.withSuccessions(1),
         once.withSeals(),
         once.withEarlyBirths(),
+        cutOffClaim(3).withQuietWriter(),
         resent(2, 1).withDeletions(1).withClaimingWriter(),
         Bounds.of(1, 2, 1).withEarlyBirths().forgetful(),
         Bounds.of(1, 1, 2).withReplicas().withHints().withReplacement().withPartReads(1),

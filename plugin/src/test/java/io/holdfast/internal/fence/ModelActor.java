@@ -72,12 +72,25 @@ final class ModelActor {
   /** How much was acknowledged when the actor began to recover. */
   private long toRecover;
 
+  /** The epoch whose cut-off claim this writer completes; 0 for none. */
+  private long epochToEnd;
+
   ModelActor(int index, World world, Bounds bounds, Fault fault) {
     this.index = index;
     this.world = world;
     this.bounds = bounds;
     this.fault = fault;
-    this.view = world.storage.new View(index, answers);
+    this.view =
+        world.storage.new View(index, answers) {
+          @Override
+          public CompletionStage<RowUpdate> replaceRow(
+              String persistenceId, StreamOwnership next, StreamOwnership previous) {
+            if (epochToEnd > 0 && !previous.hasEpoch(epochToEnd) && !previous.names(next.owner())) {
+              world.violate("a claim to end e" + epochToEnd + " takes " + previous);
+            }
+            return super.replaceRow(persistenceId, next, previous);
+          }
+        };
     this.activations = bounds.activationsOf(index);
     this.writes = bounds.writesOf(index);
     this.questions = bounds.questions();
@@ -140,6 +153,13 @@ final class ModelActor {
     if (bounds.prepares(index) && writes == 0) {
       if (state == State.ACTIVE && ending.mayBegin()) {
         choices.add(choice("ends", ending::begin));
+      }
+      return;
+    }
+    if (bounds.completesClaim(index)) {
+      StreamOwnership row = world.storage.ownership();
+      if (activations > 0 && row != null) {
+        choices.add(choice("completes a cut-off claim", () -> completeClaim(row.epoch())));
       }
       return;
     }
@@ -262,6 +282,28 @@ final class ModelActor {
           } else {
             stop();
           }
+        });
+  }
+
+  private void completeClaim(long revokedEpoch) {
+    activations = 0;
+    state = State.RECOVERING;
+    epochToEnd = revokedEpoch;
+    answers.add("end e" + revokedEpoch);
+    if (claimsForget()) {
+      view.beginRecovery();
+    }
+    begin(
+        () ->
+            fault == Fault.CUT_OFF_CLAIM_RECOVERS
+                ? writer.recover(World.STREAM).thenAccept(recovered -> {})
+                : writer.endEpoch(World.STREAM, revokedEpoch),
+        (ended, failure) -> {
+          StreamOwnership row = world.storage.ownership();
+          if (failure == null && row != null && row.hasEpoch(revokedEpoch)) {
+            world.violate("a claim to end e" + revokedEpoch + " gives way to nobody: " + row);
+          }
+          stop();
         });
   }
 
@@ -738,6 +780,7 @@ final class ModelActor {
         .append(checks)
         .append(skips)
         .append(coldReads)
+        .append(epochToEnd)
         .append(earlyPage)
         .append(asking)
         .append(eventsIssued)

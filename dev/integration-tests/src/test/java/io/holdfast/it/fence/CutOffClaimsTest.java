@@ -3,15 +3,18 @@ package io.holdfast.it.fence;
 
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlGate.Side;
+import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.fixtures.WriterLogs;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.testkit.CassandraExtension;
+import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -52,38 +55,38 @@ class CutOffClaimsTest {
     cutOffAndQuery(feed, ClaimStep.values());
   }
 
-  /**
-   * The owner has ended in good order, so no sweep looks at its streams. It has no seal, so claims
-   * revoke it.
-   */
+  @Test
+  void aClaimGivesWayToTheStreamsNewOwner() throws InterruptedException, IOException {
+    String settings = "holdfast.journal.feed = off\n";
+    String id = ClaimStep.TAIL_READ.name();
+    try (JournalSystem next = JournalSystem.start(CASSANDRA, keyspace, settings);
+        CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
+        JournalSystem reader =
+            JournalSystem.start(CASSANDRA, keyspace, settings + gate.settings())) {
+      cutOff(next, settings, ClaimStep.TAIL_READ, ClaimStep.LAST_BATCH_READ);
+      gate.holdRequests(CqlRequest.FIRST_CLAIM.of(id));
+      CompletionStage<List<Long>> answer = query(reader, ClaimStep.TAIL_READ);
+      await().until(() -> gate.heldAnswers() > 0);
+
+      next.replay(id);
+      StoredOwner owner = StoredOwner.of(CASSANDRA.session(), keyspace, id);
+      gate.releaseAnswers();
+
+      assertThat(get(answer)).containsExactly(1L, 2L, 3L);
+      // A node begins further claims only when the earlier ones have ended.
+      assertThat(get(query(reader, ClaimStep.LAST_BATCH_READ))).containsExactly(1L, 2L, 3L);
+      assertThat(StoredOwner.of(CASSANDRA.session(), keyspace, id)).isEqualTo(owner);
+      next.store(id, 4, "4");
+    }
+  }
+
   private void cutOffAndQuery(String feed, ClaimStep... steps) throws InterruptedException {
     String settings = "holdfast.journal.feed = " + feed + "\n";
     try (JournalSystem survivor = JournalSystem.start(CASSANDRA, keyspace, settings)) {
-      try (JournalSystem owner =
-          JournalSystem.start(CASSANDRA, keyspace, settings + TestConfig.ORDERLY_END)) {
-        for (ClaimStep step : steps) {
-          store(step, survivor, owner);
-        }
-      }
-      for (ClaimStep step : steps) {
-        WriterLogs.removeSeal(
-            CASSANDRA.session(),
-            keyspace,
-            StoredOwner.of(CASSANDRA.session(), keyspace, step.name()).writer());
-        claimAndDie(step, settings);
-      }
-      HoldfastReadJournal queries =
-          PersistenceQuery.get(survivor.system())
-              .getReadJournalFor(HoldfastReadJournal.class, HoldfastReadJournal.IDENTIFIER);
-      // Each waits for the tests' settle-timeout, which is a minute.
+      cutOff(survivor, settings, steps);
       Map<ClaimStep, CompletionStage<List<Long>>> answers = new EnumMap<>(ClaimStep.class);
       for (ClaimStep step : steps) {
-        answers.put(
-            step,
-            queries
-                .currentEventsByPersistenceId(step.name(), 1, Long.MAX_VALUE)
-                .map(EventEnvelope::sequenceNr)
-                .runWith(Sink.seq(), survivor.system()));
+        answers.put(step, query(survivor, step));
       }
       answers.forEach(
           (step, answer) -> assertThat(get(answer)).as("%s", step).containsExactly(1L, 2L, 3L));
@@ -95,6 +98,36 @@ class CutOffClaimsTest {
         survivor.store(step.name(), 4, "4");
       }
     }
+  }
+
+  /**
+   * The owner has ended in good order, so no sweep looks at its streams. It has no seal, so claims
+   * revoke it.
+   */
+  private void cutOff(JournalSystem survivor, String settings, ClaimStep... steps)
+      throws InterruptedException {
+    try (JournalSystem owner =
+        JournalSystem.start(CASSANDRA, keyspace, settings + TestConfig.ORDERLY_END)) {
+      for (ClaimStep step : steps) {
+        store(step, survivor, owner);
+      }
+    }
+    for (ClaimStep step : steps) {
+      WriterLogs.removeSeal(
+          CASSANDRA.session(),
+          keyspace,
+          StoredOwner.of(CASSANDRA.session(), keyspace, step.name()).writer());
+      claimAndDie(step, settings);
+    }
+  }
+
+  /** Waits for the tests' settle-timeout, which is a minute. */
+  private static CompletionStage<List<Long>> query(JournalSystem reader, ClaimStep step) {
+    return PersistenceQuery.get(reader.system())
+        .getReadJournalFor(HoldfastReadJournal.class, HoldfastReadJournal.IDENTIFIER)
+        .currentEventsByPersistenceId(step.name(), 1, Long.MAX_VALUE)
+        .map(EventEnvelope::sequenceNr)
+        .runWith(Sink.seq(), reader.system());
   }
 
   private static void store(ClaimStep step, JournalSystem other, JournalSystem owner) {
