@@ -66,7 +66,8 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
       // The number 0 withdraws the request.
       return local.store().setNextInstances(local.name(), old, 0).thenCompose(done -> end());
     }
-    return finalOffset(old, instance)
+    return local
+        .finalOffset(old, instance)
         .thenCompose(own -> own.isPresent() ? finishIfAllReady(old) : freeze(old, reported));
   }
 
@@ -75,17 +76,6 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
         .progress()
         .freeze(old, instance, reported) // empty if the handover is already over
         .thenCompose(frozen -> frozen.isEmpty() ? end() : reportFinal(old, frozen.get()));
-  }
-
-  private CompletionStage<Optional<FeedOffset>> finalOffset(Subscription old, int number) {
-    return local
-        .report(number)
-        .thenApply(
-            found ->
-                found
-                    .filter(last -> last.generation().equals(old.generation()))
-                    .filter(last -> last.state().equals(Progress.HANDED_OVER))
-                    .map(Progress::offset));
   }
 
   private CompletionStage<InstanceInput> reportFinal(Subscription old, FeedOffset offset) {
@@ -104,7 +94,7 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
     if (instance != 0) {
       return completedFuture(Signal.STILL_HANDING_OVER);
     }
-    return Stages.results(old.instances(), other -> finalOffset(old, other))
+    return Stages.results(old.instances(), other -> local.finalOffset(old, other))
         .thenCompose(
             all ->
                 all.contains(Optional.<FeedOffset>empty())

@@ -237,6 +237,17 @@ public final class LocalSubscription {
     return store().progress(name(), instance);
   }
 
+  /** The offset at which an instance has ended for the handover that the definition asks for. */
+  public CompletionStage<Optional<FeedOffset>> finalOffset(Subscription old, int instance) {
+    return report(instance)
+        .thenApply(
+            found ->
+                found
+                    .filter(last -> last.generation().equals(old.generation()))
+                    .filter(last -> last.state().equals(Progress.HANDED_OVER))
+                    .map(Progress::offset));
+  }
+
   public ParkedRows parked(Subscription row) {
     return new ParkedRows(store(), name(), row, this::read);
   }

@@ -326,17 +326,28 @@ record TransactionalProgress(
   /** Also for {@link LedgerProgress}, which replaces a foreign offset that a restore has left. */
   CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, Supplier<OffsetText> ifForeign) {
-    UnaryOperator<OffsetText> toFrozen =
-        found -> {
-          boolean isFrozen = found.instances() == OffsetText.NONE;
-          boolean isForeign = !isFrozen && found.of(old, instance).isEmpty();
-          return isForeign
-              ? ifForeign.get()
-              : new OffsetText(OffsetText.NONE, found.offset(), found.erased());
-        };
-    return replaceInHandover(old, instance, toFrozen, found -> Edit.NONE)
-        .thenApply(
-            stored -> stored.map(text -> text.offset().orElseGet(() -> old.beginningOf(instance))));
+    return readInHandover(old, instance, text -> freeze(old, instance, text, ifForeign));
+  }
+
+  private CompletionStage<FeedOffset> freeze(
+      Subscription old, int instance, Optional<String> text, Supplier<OffsetText> ifForeign) {
+    Function<OffsetText, CompletionStage<FeedOffset>> freezeAs =
+        frozen ->
+            store(instance, text, frozen, Edit.NONE)
+                .thenApply(done -> frozen.offset().orElseGet(() -> old.beginningOf(instance)));
+    OffsetText found = OffsetText.parse(text);
+    if (found.instances() == OffsetText.NONE || found.of(old, instance).isPresent()) {
+      return freezeAs.apply(new OffsetText(OffsetText.NONE, found.offset(), found.erased()));
+    }
+    // Another owner of the instance may have assigned this string. It has reported the final offset
+    // before that, so the string comes from a restore only if there is no such report now.
+    return local
+        .finalOffset(old, instance)
+        .thenCompose(
+            reported ->
+                reported.isPresent()
+                    ? completedFuture(reported.get())
+                    : freezeAs.apply(ifForeign.get()));
   }
 
   /** Keeps the old beginning, because a handler whose offsets are deleted rebuilds from there. */
@@ -367,9 +378,13 @@ record TransactionalProgress(
                       || found.cursorFor(OffsetText.NONE).number() >= cursor.number()
                   ? newOffsets.get(instance).with(cursor)
                   : newOffsets.get(instance);
+      Function<Optional<String>, CompletionStage<OffsetText>> assignOne =
+          text -> {
+            OffsetText found = OffsetText.parse(text);
+            return store(instance, text, toNewOffset.apply(found), editOf.apply(found));
+          };
       Supplier<CompletionStage<Boolean>> replace =
-          () ->
-              replaceInHandover(old, instance, toNewOffset, editOf).thenApply(Optional::isPresent);
+          () -> readInHandover(old, instance, assignOne).thenApply(Optional::isPresent);
       isHandoverOn = isHandoverOn.thenCompose(on -> on ? replace.get() : completedFuture(false));
     }
     return isHandoverOn.thenApply(on -> on ? Optional.of(old.beginning()) : Optional.empty());
@@ -391,34 +406,28 @@ record TransactionalProgress(
   }
 
   /**
-   * Reads the offset, and then checks that the handover is still on; empty if not. So a late caller
-   * never replaces an offset that the next generation has stored.
+   * Reads the offset, and runs the step if the handover is then still on; empty if not. So a late
+   * caller never replaces an offset that the next generation has stored.
    */
-  private CompletionStage<Optional<OffsetText>> replaceInHandover(
-      Subscription old,
-      int instance,
-      UnaryOperator<OffsetText> change,
-      Function<OffsetText, Edit> editOf) {
+  private <T> CompletionStage<Optional<T>> readInHandover(
+      Subscription old, int instance, Function<Optional<String>, CompletionStage<T>> step) {
     record Found(Optional<String> text, Subscription row) {}
     return transactions
         .offset(instance)
         .thenCompose(before -> local.read().thenApply(row -> new Found(before, row)))
         .thenCompose(
-            found -> {
-              if (!found.row().isHandoverOf(old)) {
-                return completedFuture(Optional.empty());
-              }
-              OffsetText before = OffsetText.parse(found.text());
-              return store(instance, found.text(), change.apply(before), editOf.apply(before));
-            });
+            found ->
+                found.row().isHandoverOf(old)
+                    ? step.apply(found.text()).thenApply(Optional::of)
+                    : completedFuture(Optional.empty()));
   }
 
-  private CompletionStage<Optional<OffsetText>> store(
+  private CompletionStage<OffsetText> store(
       int instance, Optional<String> before, OffsetText after, Edit edit) {
     return before.equals(Optional.of(after.text()))
-        ? completedFuture(Optional.of(after))
+        ? completedFuture(after)
         : transactions
             .commit(new OffsetChange(instance, before, after.text()), edit)
-            .thenApply(done -> Optional.of(after));
+            .thenApply(done -> after);
   }
 }

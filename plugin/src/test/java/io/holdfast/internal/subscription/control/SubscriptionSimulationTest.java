@@ -96,6 +96,11 @@ class SubscriptionSimulationTest {
   }
 
   @Test
+  void aFormerOwnerLeavesTheAssignedOffsetsAlone() {
+    assertThat(failureOf(751_896_815)).isEmpty();
+  }
+
+  @Test
   void aHangingCallOfTheFormerBuildDoesNotHoldUpARollback() {
     assertThat(failureOf(394_225_883)).isEmpty();
   }
