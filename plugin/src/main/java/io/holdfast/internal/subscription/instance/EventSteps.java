@@ -91,7 +91,7 @@ final class EventSteps {
     this.owner = owner;
     this.session = local.progress().session(definition, instance);
     this.rows = local.parked(definition);
-    this.queues = new ParkedQueues(rows, instance, local.build().keepsOrder());
+    this.queues = new ParkedQueues(rows, local.clocks(), instance, local.build().keepsOrder());
     this.replay = replay;
     var callback = local.handling().erasures();
     this.erasures =

@@ -4,8 +4,11 @@ package io.holdfast.internal.subscription.instance;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,7 +52,14 @@ final class ParkedQueues {
   /** A listing that fails on tombstones keeps failing until Cassandra has compacted them. */
   private static final int SKIPS_AFTER_TOMBSTONES = 600;
 
+  /**
+   * How long an empty listing is trusted. A former owner that was frozen may store a row at any
+   * time. If that row is still retried, callers wait for it, and only this instance replays it.
+   */
+  private static final Duration EMPTY_LISTING_LIFETIME = Duration.ofMinutes(2);
+
   private final ParkedRows rows;
+  private final Clocks clocks;
   private final int instance;
   private final boolean keepsOrder;
   private final Map<String, NavigableSet<Long>> queues = new HashMap<>();
@@ -66,9 +76,12 @@ final class ParkedQueues {
   private volatile List<ParkedEvent> retriedRows = List.of();
   private volatile int parkedCount;
   private int skipsUntilListing;
+  private Moment listedAt;
 
-  ParkedQueues(ParkedRows rows, int instance, boolean keepsOrder) {
+  ParkedQueues(ParkedRows rows, Clocks clocks, int instance, boolean keepsOrder) {
     this.rows = rows;
+    this.clocks = clocks;
+    this.listedAt = clocks.now();
     this.instance = instance;
     this.keepsOrder = keepsOrder;
   }
@@ -107,13 +120,14 @@ final class ParkedQueues {
   }
 
   /**
-   * Notices removed events. Reads nothing while no event is parked.
+   * Notices removed events. Reads rarely while no event is parked.
    *
    * @return all rows; empty if they were not read this time
    */
   CompletionStage<Optional<List<ParkedEvent>>> refresh() {
     if (rowCount.equals(OptionalInt.of(0))) {
-      return completedFuture(Optional.of(List.of()));
+      boolean isDue = clocks.remaining(EMPTY_LISTING_LIFETIME, listedAt).isZero();
+      return isDue ? list() : completedFuture(Optional.of(List.of()));
     }
     return skipsUntilListing-- > 0 ? completedFuture(Optional.empty()) : list();
   }
@@ -124,6 +138,7 @@ final class ParkedQueues {
 
   private Optional<List<ParkedEvent>> rebuildFrom(Optional<List<ParkedEvent>> listing) {
     boolean hasFailed = listing.isEmpty();
+    listedAt = clocks.now();
     queues.clear();
     retried.clear();
     List<ParkedEvent> all = listing.orElse(List.of());

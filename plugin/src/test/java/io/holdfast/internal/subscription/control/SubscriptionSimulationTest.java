@@ -101,6 +101,11 @@ class SubscriptionSimulationTest {
   }
 
   @Test
+  void findsTheRetriedRowThatAFrozenFormerOwnerHasStored() {
+    assertThat(failureOf(564_326_389)).isEmpty();
+  }
+
+  @Test
   void aHangingCallOfTheFormerBuildDoesNotHoldUpARollback() {
     assertThat(failureOf(394_225_883)).isEmpty();
   }
