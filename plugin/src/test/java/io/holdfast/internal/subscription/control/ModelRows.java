@@ -54,8 +54,10 @@ final class ModelRows {
   /** The name under which new nodes start the subscription. */
   String name = "test";
 
-  private @Nullable Object lease;
-  private long leasedUntil;
+  private record Lease(@Nullable Object holder, long until) {}
+
+  /** By the subscription's name, as in Cassandra. */
+  private final Map<Object, Lease> leases = new HashMap<>();
 
   /** The row that a planted bug keeps showing to each process. */
   private final Map<World.Machine, Subscription> stale = new HashMap<>();
@@ -136,12 +138,14 @@ final class ModelRows {
     if (planted.isPresent()) {
       return planted.get();
     } else if (name.equals("lease")) {
-      lease = world.millis() < leasedUntil ? lease : null;
-      if (Objects.equals(lease, values[1])) {
-        lease = values[2];
-        leasedUntil = world.millis() + ((Duration) values[3]).toMillis();
+      Lease lease = leases.get(values[0]);
+      Object holder = lease != null && world.millis() < lease.until() ? lease.holder() : null;
+      if (Objects.equals(holder, values[1])) {
+        holder = values[2];
+        leases.put(
+            values[0], new Lease(holder, world.millis() + ((Duration) values[3]).toMillis()));
       }
-      return Objects.equals(lease, values[2]);
+      return Objects.equals(holder, values[2]);
     } else if (name.equals("park") && bug == PlantedBug.PARKS_NO_ROW) {
       return null;
     } else if (name.equals("park") && bug == PlantedBug.STORES_NO_PAGE && isPage(values[1])) {

@@ -106,6 +106,11 @@ class SubscriptionSimulationTest {
   }
 
   @Test
+  void aHangingReplayUnderTheFormerNameDoesNotHoldUpTheNewOne() {
+    assertThat(failuresOf(LongStream.of(595_746_271, 595_774_803))).isEmpty();
+  }
+
+  @Test
   void aHangingCallOfTheFormerBuildDoesNotHoldUpARollback() {
     assertThat(failureOf(394_225_883)).isEmpty();
   }
