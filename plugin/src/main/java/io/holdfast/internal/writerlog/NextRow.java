@@ -4,6 +4,7 @@ package io.holdfast.internal.writerlog;
 import static io.holdfast.internal.errors.Invariant.WHOLE_FEED;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,9 @@ final class NextRow {
 
   /** The log's time, which never goes back. */
   private Instant loggedAt = Instant.EPOCH;
+
+  /** The time of the last row that was made, as it is stored. */
+  private Instant lastRowAt = Instant.EPOCH;
 
   long position() {
     return position;
@@ -100,10 +104,22 @@ final class NextRow {
             takeAfter(),
             /* adopted= */ adopts ? batches : List.of(),
             deletableTo,
-            advanceTime(now));
+            timeOfRow(now));
     voided.clear();
     publishedTo = decidedTo;
+    lastRowAt = row.loggedAt().truncatedTo(ChronoUnit.MILLIS);
     return row;
+  }
+
+  /**
+   * A row differs from the previous one in its outcomes or its time. If it is refused and emptied,
+   * it would otherwise look like {@linkplain LogRow#mayBeFilled a repair's row}.
+   */
+  private Instant timeOfRow(Instant now) {
+    if (!hasOutcomes()) {
+      advanceTime(lastRowAt.plusMillis(1));
+    }
+    return advanceTime(now);
   }
 
   /** Takes as many positions as a row has room for. The rest goes into the next row. */

@@ -74,6 +74,11 @@ class FeedSimulationTest {
   }
 
   @Test
+  void needsNoDeletedRowsThatWereRefusedInTheSameMillisecond() {
+    assertNoViolation(LongStream.of(595_737_572));
+  }
+
+  @Test
   @Tag("slow")
   void findsNoViolationWithMoreSeeds() {
     assertNoViolation(seeds());
