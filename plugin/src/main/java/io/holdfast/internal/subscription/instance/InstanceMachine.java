@@ -321,11 +321,17 @@ record InstanceMachine(
         String delay =
             busy.step() instanceof Effect.Offer offer
                 ? "its handler has not completed " + Backlog.describe(offer.events())
-                : "the store of its progress does not answer";
+                : describeStorageDelay();
         String before =
             progress.attempts() == 0 ? "" : "; the last failure was: " + progress.error();
         progress = progress.retrying(progress.attempts(), delay + before);
       }
+    }
+
+    /** A handler's offsets may wait for a call of a replay, or of the instance's former run. */
+    private String describeStorageDelay() {
+      return "the store of its progress does not answer"
+          + (machine.storesOffsets ? ", or an earlier call of its handler hangs" : "");
     }
 
     private boolean awaitsEvents() {

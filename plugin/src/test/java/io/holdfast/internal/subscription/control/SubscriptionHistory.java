@@ -492,14 +492,22 @@ final class SubscriptionHistory {
         instance ->
             instance.state() == State.RETRYING
                 && instance.error().orElse("").contains(" of stream '");
+    Predicate<InstanceStatus> namesEarlierCall =
+        instance ->
+            instance.state() == State.RETRYING
+                && instance.error().orElse("").contains("an earlier call of its handler hangs")
+                && Arrays.stream(latest)
+                    .anyMatch(
+                        node -> node.local.handling().calls().isHandling(instance.instance()));
+    Predicate<InstanceStatus> namesObstacle = namesEvent.or(namesEarlierCall);
     Predicate<InstanceStatus> namesStall =
         instance ->
             instance.state() == State.RETRYING
                 && instance.error().equals(Optional.of(ModelLog.STALL));
     return rows.definition().isRescaling()
-        ? status.instances().stream().anyMatch(namesEvent)
+        ? status.instances().stream().anyMatch(namesObstacle)
         : status.instances().stream()
-            .allMatch(namesEvent.or(namesStall).or(instance -> instance.lag().events() == 0));
+            .allMatch(namesObstacle.or(namesStall).or(instance -> instance.lag().events() == 0));
   }
 
   /** The operator corrects handler and feed, deploys the new build, and replays. */

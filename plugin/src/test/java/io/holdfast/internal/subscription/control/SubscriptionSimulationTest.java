@@ -111,6 +111,11 @@ class SubscriptionSimulationTest {
   }
 
   @Test
+  void theStatusNamesAHangingCallOfTheInstancesFormerRun() {
+    assertThat(failureOf(595_754_653)).isEmpty();
+  }
+
+  @Test
   void aHangingCallOfTheFormerBuildDoesNotHoldUpARollback() {
     assertThat(failureOf(394_225_883)).isEmpty();
   }
