@@ -24,7 +24,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A single Cassandra that acknowledges writes before they are on disk is killed under load. */
+/**
+ * A single Cassandra that acknowledges writes before they are on disk is killed under load. With
+ * the default commit log, such a kill often loses nothing. A compressed one stays in the process
+ * until it is synced, so here all writes since the last graceful stop are lost.
+ */
 @Tag("slow")
 @Tag("cli")
 class KilledCassandraTest {
@@ -38,6 +42,8 @@ class KilledCassandraTest {
             .heap("512m")
             .dataFolder(folder)
             .commitLogSync(CommitLogSync.PERIODIC)
+            .setting("commitlog_sync_period", "1h")
+            .setting("commitlog_compression", "[{class_name: LZ4Compressor}]")
             .start()) {
       Config config =
           ConfigFactory.parseString(
@@ -50,6 +56,11 @@ class KilledCassandraTest {
                   .formatted(cassandra.contactPoint().getPort(), cassandra.datacenter()));
       String error;
       try (Application node = Application.start(config, "shop")) {
+        for (String stream : STREAMS) {
+          node.append(stream, 1);
+        }
+        cassandra.restart();
+        node.append(STREAMS.get(0), 1); // The node has reconnected.
         AtomicInteger acknowledged = new AtomicInteger();
         STREAMS.forEach(stream -> appendUntilDeath(node, stream, acknowledged, cassandra));
         await().until(() -> acknowledged.get() >= 350);
