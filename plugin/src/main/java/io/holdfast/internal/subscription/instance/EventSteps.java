@@ -291,15 +291,19 @@ final class EventSteps {
 
   /** Removes rows of parked events, unless this instance has been replaced by another owner. */
   private CompletionStage<Void> removeAsOwner(List<ParkedEvent> found) {
+    return requireOwner().thenCompose(confirmed -> rows.removeRows(found));
+  }
+
+  /** Fails if this instance has been replaced by another owner. */
+  CompletionStage<Void> requireOwner() {
     return local
         .store()
         .isOwner(local.name(), instance, owner)
-        .thenCompose(
+        .thenAccept(
             isOwner -> {
               if (!isOwner) {
                 throw new IllegalStateException("the instance was started elsewhere too");
               }
-              return rows.removeRows(found);
             });
   }
 

@@ -79,6 +79,7 @@ final class HandledQuestions {
   private final ParkedRows rows;
   private final Supplier<InstanceProgress> progress;
   private final Function<FeedOffset, CompletionStage<Optional<EventsAhead>>> eventsAfter;
+  private final Supplier<CompletionStage<Void>> requireOwner;
   private final PassedVersions passedVersions = new PassedVersions();
   private final Map<String, List<Waiter>> waiting = new HashMap<>();
 
@@ -102,13 +103,15 @@ final class HandledQuestions {
       ProgressStore.Session session,
       ParkedRows rows,
       Supplier<InstanceProgress> progress,
-      Function<FeedOffset, CompletionStage<Optional<EventsAhead>>> eventsAfter) {
+      Function<FeedOffset, CompletionStage<Optional<EventsAhead>>> eventsAfter,
+      Supplier<CompletionStage<Void>> requireOwner) {
     this.local = local;
     this.loop = loop;
     this.session = session;
     this.rows = rows;
     this.progress = progress;
     this.eventsAfter = eventsAfter;
+    this.requireOwner = requireOwner;
   }
 
   /** Events may have to be handled again, so nobody is told "handled" until {@link #begin}. */
@@ -228,7 +231,7 @@ final class HandledQuestions {
     }
     int offsetLossesBefore = offsetLosses;
     loop.whenComplete(
-        rows.ofStream(events.streamId(), events.fromVersion(), events.toVersion()),
+        readParked(events),
         (parked, failure) -> {
           if (parked == null || offsetLossesBefore != offsetLosses) {
             LOG.debug("Cannot tell whether {} are parked", events, failure);
@@ -241,6 +244,20 @@ final class HandledQuestions {
             answerUnlessLost(listed, reply);
           }
         });
+  }
+
+  /**
+   * A successor may meet an event again that this instance has parked, and removes its row before
+   * it tries the event. So a missing row means "handled" only if there is no successor afterwards.
+   */
+  private CompletionStage<List<ParkedEvent>> readParked(AwaitedEvents events) {
+    boolean hasParked = lastParked != null;
+    return rows.ofStream(events.streamId(), events.fromVersion(), events.toVersion())
+        .thenCompose(
+            parked ->
+                parked.isEmpty() && hasParked
+                    ? requireOwner.get().thenApply(confirmed -> parked)
+                    : completedFuture(parked));
   }
 
   private void answerUnlessLost(OwedEvents listed, Consumer<HandledAnswer> reply) {

@@ -147,7 +147,8 @@ public final class InstanceRunner implements InstanceControl {
             steps.session(),
             local.parked(definition),
             () -> state.progress(),
-            this::eventsAfter);
+            this::eventsAfter,
+            steps::requireOwner);
     local.controls().put(number, this);
     loop.execute(this::pollUntilClosed);
   }

@@ -95,6 +95,7 @@ final class ModelDatabase {
   private final PlantedBug bug;
   private final boolean keepsOrder;
   private final boolean hasTimeout;
+  private final Set<World.Machine> withHangingCall = new HashSet<>();
   final long millisPerEvent;
   private Tables tables = new Tables();
   private Tables backup = new Tables();
@@ -360,10 +361,17 @@ final class ModelDatabase {
   /** A call may hang. A transaction that exceeds the timeout is cancelled. */
   private CompletionStage<?> call(World.Machine machine, int events, Consumer<Tables> work) {
     long time = events * millisPerEvent;
-    return (events > 0 && world.isFault() && world.oneIn(3))
-            || (hasTimeout && time > TIMEOUT.toMillis())
-        ? new CompletableFuture<>()
-        : machine.request(time, () -> transaction(work));
+    if ((events > 0 && world.isFault() && world.oneIn(3))
+        || (hasTimeout && time > TIMEOUT.toMillis())) {
+      withHangingCall.add(machine);
+      return new CompletableFuture<>();
+    }
+    return machine.request(time, () -> transaction(work));
+  }
+
+  /** The database does not learn whether an operator has interrupted the call since. */
+  boolean mayHangOn(World.Machine machine) {
+    return !hasTimeout && withHangingCall.contains(machine);
   }
 
   /** Keeps the effects of the events before a bad one, as the publisher for Kafka does. */

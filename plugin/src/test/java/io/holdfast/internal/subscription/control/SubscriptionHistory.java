@@ -496,9 +496,7 @@ final class SubscriptionHistory {
         instance ->
             instance.state() == State.RETRYING
                 && instance.error().orElse("").contains("an earlier call of its handler hangs")
-                && Arrays.stream(latest)
-                    .anyMatch(
-                        node -> node.local.handling().calls().isHandling(instance.instance()));
+                && Arrays.stream(latest).anyMatch(node -> database.mayHangOn(node.machine));
     Predicate<InstanceStatus> namesObstacle = namesEvent.or(namesEarlierCall);
     Predicate<InstanceStatus> namesStall =
         instance ->

@@ -111,8 +111,13 @@ class SubscriptionSimulationTest {
   }
 
   @Test
-  void theStatusNamesAHangingCallOfTheInstancesFormerRun() {
-    assertThat(failureOf(595_754_653)).isEmpty();
+  void theStatusNamesAnEarlierCallThatHangs() {
+    assertThat(failuresOf(LongStream.of(595_754_653, 810_055_240, 830_003_565))).isEmpty();
+  }
+
+  @Test
+  void aFormerOwnerDoesNotCallAnEventHandledWhoseRowItsSuccessorHasRemoved() {
+    assertThat(failureOf(830_015_151)).isEmpty();
   }
 
   @Test
