@@ -180,8 +180,9 @@ final class World {
     return 31 * (31 * numbers + millis) + random.nextLong();
   }
 
+  /** A renaming changes the lower half of an id, which must not result in a later one. */
   UUID newId() {
-    return new UUID(0, ++numbers);
+    return new UUID(++numbers, 0);
   }
 
   boolean oneIn(int cases) {
