@@ -28,6 +28,7 @@ import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import io.holdfast.it.readmodel.Booking.Booked;
@@ -739,6 +740,49 @@ abstract class ReadModelContract {
     catchUp(model);
     restore();
     assertComplete(model);
+  }
+
+  /** The backup has the row of a removed instance, which was ahead of the remaining one. */
+  @Test
+  @Tag("slow")
+  void skipsNoEventIfARescaleFollowsTheRestoreOfABackupWithFewerInstances() {
+    String behind = idInQuarter(1);
+    then =
+        (connection, event) -> {
+          if (event.streamId().equals(bookings.streamId(behind))) {
+            throw new SQLException("the server is starting", "08001");
+          }
+        };
+    builder.instances(2);
+    append(behind, new Booked(1));
+    AppendBatchResult ahead = append(idInQuarter(3), new Booked(1));
+    JdbcReadModel model = start();
+    DurableSubscription subscription = model.subscription();
+    get(subscription.awaitHandled(ahead, Patience.LIMIT));
+    get(subscription.rescale(1));
+    backUp();
+    then = (connection, event) -> {};
+    get(subscription.rescale(4));
+    catchUp(model);
+
+    get(subscription.pause());
+    await()
+        .until(
+            () ->
+                get(subscription.status()).instances().stream()
+                    .allMatch(instance -> instance.state() == State.PAUSED));
+    restore();
+    get(subscription.rescale(2));
+    get(subscription.resume());
+    assertComplete(model);
+  }
+
+  private String idInQuarter(int quarter) {
+    return IntStream.iterate(0, i -> i + 1)
+        .mapToObj(i -> "n" + i)
+        .filter(id -> InstanceSlices.instanceOf(bookings.streamId(id), 4) == quarter)
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test

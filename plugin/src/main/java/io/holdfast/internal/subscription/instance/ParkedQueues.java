@@ -31,10 +31,11 @@ import java.util.stream.Collectors;
  * instance can tell without a read that an event has no parked predecessor. The instance uses it in
  * one step at a time.
  *
- * <p>Anybody may remove parked events. So a queue may name more than is stored, and the rows are read before a decision depends on one. For example, a stream's queue
- * has 5 and 6, and an operator replays both on another node. When 7 arrives, {@link #mayAffect}
- * says that it may have to wait. {@link #ahead} then finds no rows and empties the queue, and the
- * handler gets 7. A queue lacks only a former owner's late rows, until the next listing.
+ * <p>Anybody may remove parked events. So a queue may name more than is stored, and the rows are
+ * read before a decision depends on one. For example, a stream's queue has 5 and 6, and an operator
+ * replays both on another node. When 7 arrives, {@link #mayAffect} says that it may have to wait.
+ * {@link #ahead} then finds no rows and empties the queue, and the handler gets 7. A queue lacks
+ * only a former owner's late rows, until the next listing.
  *
  * <p>The instance calls {@link #refresh} at each poll, but only some calls list all rows again. If
  * too many tombstones make that listing fail, the queues are unknown, and any event may be parked.

@@ -332,6 +332,9 @@ final class LedgerProgress implements ProgressStore {
   /**
    * Divides the final offsets among the next instances. If the ledger has neither those nor the
    * divided ones, a restore has intervened, and all begin where the subscription began.
+   *
+   * <p>The rows of removed instances get the new number, too. If they stayed frozen, a restore
+   * could bring them back for other slices, and a later handover would take them for its own.
    */
   private static Map<Integer, String> firstOffsets(
       Contents contents, Subscription old, List<FeedOffset> finals, Cursor cursor) {
@@ -344,10 +347,11 @@ final class LedgerProgress implements ProgressStore {
     IntPredicate isAssigned =
         i -> OffsetText.parse(text(contents, i)).with(cursor).text().equals(firsts.get(i));
     boolean isDivided = IntStream.range(0, divided.size()).allMatch(isAssigned);
+    String atBeginning = new OffsetText(divided.size(), Optional.empty()).text();
     if (!isDivided && !IntStream.range(0, old.instances()).allMatch(isFrozenAtFinal)) {
-      String atBeginning = new OffsetText(divided.size(), Optional.empty()).text();
       firsts.replaceAll((instance, first) -> atBeginning);
     }
+    contents.offsets().keySet().forEach(instance -> firsts.putIfAbsent(instance, atBeginning));
     return firsts;
   }
 

@@ -486,8 +486,9 @@ final class SubscriptionHistory {
         () -> "status() has begun a transaction");
   }
 
-  /** A handover waits for an instance whose call hangs. */
+  /** A handover waits for a call that hangs. If that is a replay's, no report can say so. */
   private boolean explainsItself(SubscriptionStatus status) {
+    boolean mayHang = Arrays.stream(latest).anyMatch(node -> database.mayHangOn(node.machine));
     Predicate<InstanceStatus> namesEvent =
         instance ->
             instance.state() == State.RETRYING
@@ -496,16 +497,20 @@ final class SubscriptionHistory {
         instance ->
             instance.state() == State.RETRYING
                 && instance.error().orElse("").contains("an earlier call of its handler hangs")
-                && Arrays.stream(latest).anyMatch(node -> database.mayHangOn(node.machine));
-    Predicate<InstanceStatus> namesObstacle = namesEvent.or(namesEarlierCall);
+                && mayHang;
     Predicate<InstanceStatus> namesStall =
         instance ->
             instance.state() == State.RETRYING
                 && instance.error().equals(Optional.of(ModelLog.STALL));
     return rows.definition().isRescaling()
-        ? status.instances().stream().anyMatch(namesObstacle)
+        ? status.instances().stream().anyMatch(namesEvent)
+            || (mayHang && database.kind == Kind.TRANSACTIONS)
         : status.instances().stream()
-            .allMatch(namesObstacle.or(namesStall).or(instance -> instance.lag().events() == 0));
+            .allMatch(
+                namesEvent
+                    .or(namesEarlierCall)
+                    .or(namesStall)
+                    .or(instance -> instance.lag().events() == 0));
   }
 
   /** The operator corrects handler and feed, deploys the new build, and replays. */

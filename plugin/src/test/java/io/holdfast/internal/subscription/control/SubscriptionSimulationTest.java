@@ -121,6 +121,16 @@ class SubscriptionSimulationTest {
   }
 
   @Test
+  void aHandoverWaitsForAReplayThatHangs() {
+    assertThat(failureOf(840_061_644)).isEmpty();
+  }
+
+  @Test
+  void aHandoverTakesNoRestoredOffsetOfAnEarlierHandover() {
+    assertThat(failureOf(840_019_041)).isEmpty();
+  }
+
+  @Test
   void aHangingCallOfTheFormerBuildDoesNotHoldUpARollback() {
     assertThat(failureOf(394_225_883)).isEmpty();
   }
