@@ -51,7 +51,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -72,53 +72,55 @@
     <postgresql.version>42.7.15</postgresql.version>
     <cassandra.version>5.0.9</cassandra.version>
     <cassandra-driver.version>4.19.4</cassandra-driver.version>
+    <!-- Pekko's serializer refuses another minor version of Jackson 2, whose annotations Jackson 3 shares. -->
     <jackson.version>2.21.9</jackson.version>
     <jackson3.version>3.1.8</jackson3.version>
-    <micrometer.version>1.17.3</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <pekko-http.version>1.3.0</pekko-http.version>
-    <pekko-discovery.version>1.2.1</pekko-discovery.version>
-    <pekko-management.version>1.1.1</pekko-management.version>
+    <pekko-discovery.version>1.6.0</pekko-discovery.version>
+    <pekko-management.version>1.2.1</pekko-management.version>
     <slf4j.version>2.0.20</slf4j.version>
     <typesafe-config.version>1.4.10</typesafe-config.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <axe.version>4.11.3</axe.version>
-    <kubernetes-client.version>24.0.0</kubernetes-client.version>
+    <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <picocli.version>4.7.7</picocli.version>
-    <byte-buddy.version>1.18.17</byte-buddy.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
     <progressbar.version>0.10.2</progressbar.version>
     <cloudevents.version>4.0.1</cloudevents.version>
-    <kafka.version>4.3.2</kafka.version>
-    <protobuf.version>4.33.6</protobuf.version>
+    <kafka.version>4.4.0</kafka.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <tink.version>1.24.0</tink.version>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <spring.version>6.2.19</spring.version>
     <spring-data.version>3.5.13</spring-data.version>
     <tomcat.version>10.1.55</tomcat.version>
 
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <mockito.version>5.17.0</mockito.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <mockito.version>5.25.0</mockito.version>
+    <archunit.version>1.5.1</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
-    <error-prone.version>2.42.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <!-- The costliest of its checks for libraries and annotations that Holdfast does not use. One line, for javac. -->
     <error-prone.off>-Xep:ASTHelpersSuggestions:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:ChainedAssertionLosesContext:OFF -Xep:CheckNotNullMultipleTimes:OFF -Xep:CompileTimeConstant:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:ExpensiveLenientFormatString:OFF -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:FloggerArgumentToString:OFF -Xep:ForOverride:OFF -Xep:FutureTransformAsync:OFF -Xep:Immutable:OFF -Xep:IncompatibleArgumentType:OFF -Xep:InlineMeInliner:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:MissingTestCall:OFF -Xep:MockNotUsedInProduction:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoBuilderReturnValueIgnored:OFF -Xep:RedundantSetterCall:OFF -Xep:RxReturnValueIgnored:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthIncompatibleType:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryAssignment:OFF</error-prone.off>
-    <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false ${error-prone.off}</error-prone>
+    <!-- "MixedMutabilityReturnType" objects to an early return of List.of(). -->
+    <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:DefaultLocale:ERROR -Xep:MixedMutabilityReturnType:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false ${error-prone.off}</error-prone>
     <!-- The checks of main sources, and of test sources. The profile "checks" turns the latter on. -->
     <error-prone.main>${error-prone} -Xep:NullAway:ERROR</error-prone.main>
     <error-prone.test />
     <!-- "classfile": annotations of the libraries that are not on our class path. "processing": no processor claims the
          test annotations. "serial": in a package named "internal", javac warns of each lambda for one of Pekko's
-         serializable interfaces. -->
-    <javac.lint>-Xlint:all,-processing,-classfile,-serial</javac.lint>
+         serializable interfaces. "this-escape": the constructors of actors and builders call their own methods. -->
+    <javac.lint>-Xlint:all,-processing,-classfile,-serial,-this-escape</javac.lint>
     <javac.fail-on-warning>true</javac.fail-on-warning>
-    <nullaway.version>0.14.3</nullaway.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- Where the Cassandra of the tests comes from: auto, testcontainers or embedded. -->
     <holdfast.test.cassandra>auto</holdfast.test.cassandra>
@@ -254,7 +256,7 @@
       <dependency>
         <groupId>org.mariadb.jdbc</groupId>
         <artifactId>mariadb-java-client</artifactId>
-        <version>3.5.11</version>
+        <version>4.0.0</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>
@@ -296,12 +298,12 @@
       <dependency>
         <groupId>com.h2database</groupId>
         <artifactId>h2</artifactId>
-        <version>2.3.232</version>
+        <version>2.6.260</version>
       </dependency>
       <dependency>
         <groupId>io.projectreactor</groupId>
         <artifactId>reactor-core</artifactId>
-        <version>3.7.19</version>
+        <version>3.9.1</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
@@ -323,12 +325,12 @@
       <dependency>
         <groupId>com.github.jnr</groupId>
         <artifactId>jnr-ffi</artifactId>
-        <version>2.2.17</version>
+        <version>2.3.7</version>
       </dependency>
       <dependency>
         <groupId>com.github.jnr</groupId>
         <artifactId>jnr-constants</artifactId>
-        <version>0.10.4</version>
+        <version>0.11.4</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -535,8 +537,7 @@
       <dependency>
         <groupId>org.jooq</groupId>
         <artifactId>jooq</artifactId>
-        <!-- Later lines need Java 21. -->
-        <version>3.19.40</version>
+        <version>3.21.10</version>
       </dependency>
       <dependency>
         <groupId>jakarta.persistence</groupId>
@@ -559,9 +560,14 @@
         <version>${tomcat.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${error-prone.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.13.2</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>net.bytebuddy</groupId>
@@ -623,8 +629,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <!-- Later ones need Maven 3.9. -->
-          <version>1.8.0</version>
+          <version>1.10.2</version>
           <configuration>
             <flattenMode>ossrh</flattenMode>
             <updatePomFile>true</updatePomFile>
@@ -635,15 +640,15 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
@@ -693,16 +698,16 @@
           <!-- .format-pom.xml runs it, for all modules. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>@{jacoco.agent} ${test.jvm.options} ${test.jvm.compiler} ${test.jvm.start}</argLine>
             <groups>${test.groups}</groups>
@@ -724,7 +729,7 @@
         <plugin>
           <groupId>org.jacoco</groupId>
           <artifactId>jacoco-maven-plugin</artifactId>
-          <version>0.8.15</version>
+          <version>0.8.16</version>
           <configuration>
             <propertyName>jacoco.agent</propertyName>
             <includes>
@@ -738,7 +743,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
@@ -748,10 +753,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireUpperBoundDeps />
                 <banDuplicatePomDependencyVersions />
@@ -787,16 +792,13 @@
       </modules>
     </profile>
     <profile>
-      <!-- Each JDK adds kinds of warnings. The sources are held to those of 17, and must build with any later one. -->
+      <!-- Each JDK adds kinds of warnings. The sources are held to those of 25, and must build with any later one. -->
       <id>newer-jdk</id>
       <activation>
-        <jdk>[21,)</jdk>
+        <jdk>[26,)</jdk>
       </activation>
       <properties>
-        <javac.lint>-Xlint:all,-processing,-classfile,-serial,-this-escape</javac.lint>
         <javac.fail-on-warning>false</javac.fail-on-warning>
-        <!-- Spotless asks for this version on JDK 25. It does not run on 17. -->
-        <google-java-format.version>1.30.0</google-java-format.version>
       </properties>
     </profile>
     <profile>
@@ -1030,7 +1032,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <configuration>
               <skipSource>${maven.deploy.skip}</skipSource>
             </configuration>
@@ -1094,7 +1096,7 @@
                  what may change. -->
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.27.0</version>
+            <version>1.1.0</version>
             <configuration>
               <skip>${maven.deploy.skip}</skip>
               <skipHtmlReport>true</skipHtmlReport>

@@ -21,10 +21,10 @@ updates:
       # A major version changes what users need: the libraries are built against Spring Boot 3, Pekko 1 and JUnit 5.
       - dependency-name: "*"
         update-types: ["version-update:semver-major"]
-      # Their later lines need Java 21.
-      - dependency-name: org.jooq:jooq
+      # Pekko's serializer decides the minor version of Jackson.
+      - dependency-name: com.fasterxml.jackson*
         update-types: ["version-update:semver-minor"]
-      - dependency-name: com.google.errorprone:*
+      - dependency-name: tools.jackson*
         update-types: ["version-update:semver-minor"]
   # The projects that stand alone.
   - package-ecosystem: maven

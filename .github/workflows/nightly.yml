@@ -35,7 +35,7 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: ./release ${{ matrix.options }}
       - if: failure()
@@ -54,12 +54,10 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - name: Java 21
-            java: 21
-          - name: Java 25
+          - name: Cassandra on Java 25
             java: 25
           - name: Cassandra 4.1
-            java: 17
+            java: 25
             options: >-
               -Dcassandra.version=4.1.10 -pl dev/integration-tests -am
               -Dtest=ClusterEventStoreTest,JournalProtocolTest,PersistentActorTakeOverTest,DurableStateTest

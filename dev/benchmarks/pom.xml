@@ -135,12 +135,39 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <excludes>
+                <exclude>**/FlushAgent.java</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- This class runs in Cassandra's JVM, which may be Java 11. -->
+            <id>agent-compile</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <release>11</release>
+              <includes>
+                <include>**/FlushAgent.java</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifestEntries>
               <!-- Cassandra's process loads this jar to flush its memtables. -->
-              <Agent-Class>io.holdfast.benchmarks.database.CassandraFlush</Agent-Class>
+              <Agent-Class>io.holdfast.benchmarks.database.FlushAgent</Agent-Class>
             </manifestEntries>
           </archive>
         </configuration>

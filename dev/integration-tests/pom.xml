@@ -14,7 +14,7 @@
   <description>The plugin against a real Cassandra and real clusters.</description>
 
   <properties>
-    <flyway.version>11.7.2</flyway.version>
+    <flyway.version>13.15.0</flyway.version>
   </properties>
 
   <dependencies>
@@ -165,7 +165,7 @@
     <dependency>
       <groupId>com.mysql</groupId>
       <artifactId>mysql-connector-j</artifactId>
-      <version>9.6.0</version>
+      <version>26.10.0</version>
       <scope>test</scope>
       <exclusions>
         <!-- Only its X protocol needs this. -->

@@ -22,7 +22,6 @@
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
-      <version>${error-prone.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -22,7 +22,6 @@
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
-      <version>${error-prone.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -65,7 +64,7 @@
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-lang3</artifactId>
-      <version>3.18.0</version>
+      <version>3.22.0</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

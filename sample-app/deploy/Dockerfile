@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The sample application's node. docker build -f sample-app/deploy/Dockerfile -t holdfast-sample-app:0.1.0-SNAPSHOT .
-FROM maven:3.9-eclipse-temurin-17 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /build
 COPY . .
 RUN mvn -B -ntp -pl sample-app -am package -Dmaven.test.skip=true -Dspotless.check.skip
@@ -10,7 +10,7 @@ RUN mkdir -p /image/lib /image/app \
   && mv sample-app/target/lib/holdfast-*.jar sample-app/target/holdfast-sample-app-*.jar /image/app/ \
   && mv sample-app/target/lib/*.jar /image/lib/
 
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 COPY --from=build /image/lib /opt/holdfast/lib
 COPY --from=build /image/app /opt/holdfast/app
 # A number, so that Kubernetes can see that it is not root's.

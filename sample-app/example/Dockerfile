@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Run `mvn package` first. In production, pin the base image by its digest, and rebuild for its fixes.
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 COPY target/*.jar /app/service.jar
 # A number, so that Kubernetes can see that it is not root's.
 USER 10001:10001

@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath />
   </parent>
   <groupId>com.example</groupId>
@@ -14,6 +14,7 @@
   <version>1</version>
 
   <properties>
+    <java.version>25</java.version>
     <!-- A call of a deprecated method fails the build. -->
     <maven.compiler.showDeprecation>true</maven.compiler.showDeprecation>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>

@@ -68,7 +68,7 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <version>4.3.0</version>
+      <version>4.4.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -78,7 +78,7 @@
       <plugin>
         <groupId>net.alchim31.maven</groupId>
         <artifactId>scala-maven-plugin</artifactId>
-        <version>4.9.10</version>
+        <version>4.10.3</version>
         <configuration>
           <recompileMode>all</recompileMode>
           <checkMultipleScalaVersions>false</checkMultipleScalaVersions>
@@ -117,7 +117,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <id>with-the-module-of-play</id>

@@ -1,6 +1,6 @@
 // A project of a user, in Kotlin: ./release builds it with the staged artifacts if Gradle is installed.
 plugins {
-  kotlin("jvm") version "2.3.21"
+  kotlin("jvm") version "2.5.0"
 }
 
 repositories {
@@ -11,7 +11,7 @@ dependencies {
   implementation(platform("io.holdfast:holdfast-bom:0.1.0-SNAPSHOT"))
   implementation("io.holdfast:holdfast-plugin")
   implementation("com.fasterxml.jackson.module:jackson-module-kotlin:2.21.9") // for data classes
-  implementation("org.jetbrains.kotlinx:kotlinx-coroutines-core:1.10.2") // for await()
+  implementation("org.jetbrains.kotlinx:kotlinx-coroutines-core:1.11.0") // for await()
 
   testImplementation("io.holdfast:holdfast-testkit")
   testImplementation("org.junit.jupiter:junit-jupiter:5.14.5")

@@ -4,7 +4,7 @@ package io.holdfast.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.benchmarks.compare.CompareCommand;
-import io.holdfast.benchmarks.database.CassandraFlush;
+import io.holdfast.benchmarks.database.FlushAgent;
 import io.holdfast.benchmarks.harness.ClassPaths;
 import io.holdfast.test.CommandLines;
 import io.holdfast.test.Patience;
@@ -89,7 +89,7 @@ class ReleasedCommandsTest {
   /** Returns a class path like that of the script. Tests run before the build makes its jar. */
   private static String packaged(Path folder) throws IOException {
     Path jar = folder.resolve("benchmarks.jar");
-    writeJar(jar, "Agent-Class", CassandraFlush.class.getName());
+    writeJar(jar, "Agent-Class", FlushAgent.class.getName());
     String[] addClasses = {"uf", jar.toString(), "-C", ClassPaths.self().toString(), "."};
     assertThat(ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, addClasses))
         .isZero();

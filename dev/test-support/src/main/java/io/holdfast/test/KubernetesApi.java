@@ -33,12 +33,7 @@ public final class KubernetesApi implements AutoCloseable {
   public static final String PASSWORD = "changeit";
 
   private static final String PODS = "/api/v1/namespaces/test/pods";
-  private static final String POD =
-      """
-      {"metadata": {"name": "%s", "labels": {"app": "%s"}%s},
-       "spec": {"containers": [{"name": "node", "ports": [{"name": "management", "containerPort": %s}]}]},
-       "status": {"phase": "Running", "podIP": "%s", "containerStatuses": [{"name": "node", "state": {"%s": {}}}]}}
-      """;
+  
 
   /** The state of a pod. */
   public enum State {
@@ -117,7 +112,11 @@ public final class KubernetesApi implements AutoCloseable {
         name,
         new Listed(
             app,
-            POD.formatted(
+            """
+      {"metadata": {"name": "%s", "labels": {"app": "%s"}%s},
+       "spec": {"containers": [{"name": "node", "ports": [{"name": "management", "containerPort": %s}]}]},
+       "status": {"phase": "Running", "podIP": "%s", "containerStatuses": [{"name": "node", "state": {"%s": {}}}]}}
+      """.formatted(
                 name, app, deletion, port, ip, state == State.CRASHED ? "waiting" : "running")));
   }
 

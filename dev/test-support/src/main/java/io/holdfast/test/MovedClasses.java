@@ -10,6 +10,7 @@ import java.util.Properties;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.Remapper;
 
@@ -27,7 +28,9 @@ final class MovedClasses extends Remapper {
    */
   private final Properties names = new Properties();
 
-  private MovedClasses() {}
+  private MovedClasses() {
+    super(Opcodes.ASM9);
+  }
 
   /**
    * Writes the classes of a folder to another one, with today's names.

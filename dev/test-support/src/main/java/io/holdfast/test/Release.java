@@ -145,7 +145,7 @@ public record Release(String commit) {
     Path folder = release.resolve(name);
     synchronized (Release.class) { // A lock on a file does not exclude other threads.
       try (FileChannel file = FileChannel.open(release.resolve(name + ".lock"), CREATE, WRITE)) {
-        var unused = file.lock(); // Closing the file releases it.
+        var _ = file.lock(); // Closing the file releases it.
         if (!Files.isDirectory(folder)) {
           Path unfinished = Files.createTempDirectory(release, name);
           content.writeTo(unfinished);

@@ -87,7 +87,7 @@ final class SuiteMain implements TestExecutionListener {
         .parent()
         .ifPresent(
             parent -> {
-              var unused = parent.onExit().thenRun(() -> System.exit(1));
+              var _ = parent.onExit().thenRun(() -> System.exit(1));
             });
     Selection selection =
         new Selection(arguments[3], arguments[4], Differences.read(Path.of(arguments[5])));

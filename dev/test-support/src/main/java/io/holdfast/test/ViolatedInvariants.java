@@ -32,7 +32,7 @@ public final class ViolatedInvariants {
       new StreamHandler() {
         @Override
         public synchronized void publish(LogRecord violation) {
-          var unused = OWN.offer(getFormatter().format(violation));
+          var _ = OWN.offer(getFormatter().format(violation));
         }
       };
 

@@ -5,7 +5,9 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
-import org.apache.kafka.common.utils.AppInfoParser;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Properties;
 
 /**
  * Publishes 5,000 small events with the client on its class path, and prints that one's version.
@@ -24,11 +26,20 @@ final class BurstNode {
       KafkaPublisher publisher = new Topic(arguments[0], arguments[1], 0).publisher();
       Patience.get(
           publisher.start(store, DurableSubscription.named("burst")).awaitCaughtUp(Patience.LIMIT));
-      System.out.println("published with " + AppInfoParser.getVersion());
+      System.out.println("published with " + clientVersion());
     } catch (Exception e) {
       System.out.println(e);
     } finally {
       Runtime.getRuntime().halt(0);
     }
+  }
+
+  private static String clientVersion() throws IOException {
+    Properties client = new Properties();
+    try (InputStream file =
+        ClassLoader.getSystemResourceAsStream("kafka/kafka-version.properties")) {
+      client.load(file);
+    }
+    return client.getProperty("version");
   }
 }

@@ -386,18 +386,7 @@ class TypedStreamsTest {
                   .isInstanceOf(ConcurrencyException.class);
               await(handled.awaitHandled(orders.streamId("g"), 1, Patience.LIMIT));
             },
-            TypedStreamsTest::startThread));
-  }
-
-  /** A virtual thread if the JVM has them. */
-  private static void startThread(Runnable task) {
-    try {
-      Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
-    } catch (NoSuchMethodException olderThanJava21) {
-      new Thread(task).start();
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("a virtual thread could not be started", e);
-    }
+            Thread::startVirtualThread));
   }
 
   @Test
