@@ -87,11 +87,10 @@ class ArchitectureTest {
           named
               .flatMap(one -> one.getAllInvolvedRawTypes().stream())
               .filter(resideInAPackage(INTERNAL))
-              .forEach(
-                  internal ->
-                      events.add(
-                          SimpleConditionEvent.violated(
-                              type, member.getDescription() + " names " + internal.getName())));
+              .forEach(internal ->
+                  events.add(
+                      SimpleConditionEvent.violated(
+                          type, member.getDescription() + " names " + internal.getName())));
         }
       }
     };
@@ -363,11 +362,10 @@ class ArchitectureTest {
         classes.stream()
             .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
             .filter(use -> classes.contain(use.getTargetClass().getName()))
-            .filter(
-                use ->
-                    !use.getOriginClass()
-                        .getPackageName()
-                        .equals(use.getTargetClass().getPackageName()))
+            .filter(use ->
+                !use.getOriginClass()
+                    .getPackageName()
+                    .equals(use.getTargetClass().getPackageName()))
             .map(use -> List.of(fileOf(use.getOriginClass()), fileOf(use.getTargetClass())))
             .filter(files -> !exempt.contains(files))
             .distinct()

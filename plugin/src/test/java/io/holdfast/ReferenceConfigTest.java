@@ -107,14 +107,13 @@ class ReferenceConfigTest {
 
   /** A section that has no keys by default counts as a key. */
   private static void addKeys(ConfigObject section, String path, Set<String> keys) {
-    section.forEach(
-        (key, value) -> {
-          if (value instanceof ConfigObject inner && !inner.isEmpty()) {
-            addKeys(inner, path + key + ".", keys);
-          } else {
-            keys.add(path + key);
-          }
-        });
+    section.forEach((key, value) -> {
+      if (value instanceof ConfigObject inner && !inner.isEmpty()) {
+        addKeys(inner, path + key + ".", keys);
+      } else {
+        keys.add(path + key);
+      }
+    });
   }
 
   @Test

@@ -32,11 +32,10 @@ public record AppendToStreams(List<AppendBatchInput> batches, Map<String, Expect
       requireNonNull(batch, "batches: one of them");
     }
     requireNonNull(checks, "checks")
-        .forEach(
-            (streamId, expected) -> {
-              requireNonNull(streamId, "streamId");
-              requireNonNull(expected, "expectedVersion");
-            });
+        .forEach((streamId, expected) -> {
+          requireNonNull(streamId, "streamId");
+          requireNonNull(expected, "expectedVersion");
+        });
     batches = List.copyOf(batches);
     checks = Map.copyOf(checks);
   }

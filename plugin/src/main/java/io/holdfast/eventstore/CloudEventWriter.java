@@ -185,19 +185,18 @@ public final class CloudEventWriter {
   private Map<String, @Nullable Object> putAttributes(
       ObjectNode json, Map<String, @Nullable Object> entries, JsonNode data) {
     Map<String, @Nullable Object> others = new TreeMap<>();
-    entries.forEach(
-        (name, value) -> {
-          Object attribute = isTypedId(name, value, json) ? value : attribute(name, value, data);
-          if (name.equals(TIME) && value == null) {
-            json.remove(TIME);
-          } else if (name.equals(ID) && value instanceof String id && !id.isEmpty()) {
-            json.put("id", id);
-          } else if (attribute != null) {
-            json.set(name, mapper.valueToTree(attribute));
-          } else {
-            others.put(name, value);
-          }
-        });
+    entries.forEach((name, value) -> {
+      Object attribute = isTypedId(name, value, json) ? value : attribute(name, value, data);
+      if (name.equals(TIME) && value == null) {
+        json.remove(TIME);
+      } else if (name.equals(ID) && value instanceof String id && !id.isEmpty()) {
+        json.put("id", id);
+      } else if (attribute != null) {
+        json.set(name, mapper.valueToTree(attribute));
+      } else {
+        others.put(name, value);
+      }
+    });
     return others;
   }
 

@@ -158,10 +158,8 @@ public final class EventSearch {
                 : Stages.unwrapped(
                     rest.get()
                         .readPage(store)
-                        .thenApply(
-                            page ->
-                                Optional.of(
-                                    Pair.create(
-                                        page.continueFrom().map(this::continueFrom), page)))));
+                        .thenApply(page ->
+                            Optional.of(
+                                Pair.create(page.continueFrom().map(this::continueFrom), page)))));
   }
 }

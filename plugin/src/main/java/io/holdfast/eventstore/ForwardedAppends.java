@@ -20,11 +20,10 @@ record ForwardedAppends(ForwardingEventStore wrapper) {
                 batchOf(input),
                 batch -> batch.events().size() == 1 ? sendEvent(eventOf(batch)) : sendBatch(batch))
             .thenApply(AppendOutcome::orThrow)
-            .thenApply(
-                stored ->
-                    new AppendResult<>(
-                        stored.events().get(0).withPayload(input.event().payload()),
-                        stored.currentVersion())));
+            .thenApply(stored ->
+                new AppendResult<>(
+                    stored.events().get(0).withPayload(input.event().payload()),
+                    stored.currentVersion())));
   }
 
   CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput input) {

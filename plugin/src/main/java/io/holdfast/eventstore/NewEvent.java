@@ -87,11 +87,10 @@ public record NewEvent<T>(
     return toEventData(
         requireNonNull(store, "store")
             .serializer()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "%s does not tell its serializer; let it forward serializer()"
-                            .formatted(store.getClass().getName()))));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "%s does not tell its serializer; let it forward serializer()"
+                        .formatted(store.getClass().getName()))));
   }
 
   /** Like {@link #toEventData(EventStore)}, for a node without a store. It knows of no subjects. */

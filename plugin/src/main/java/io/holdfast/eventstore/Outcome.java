@@ -49,16 +49,15 @@ public sealed interface Outcome<T> extends HasWriteStatus {
    */
   static <T> CompletionStage<Outcome<T>> of(CompletionStage<T> operation) {
     CompletableFuture<Outcome<T>> outcome = new ReplyFuture<>();
-    operation.whenComplete(
-        (result, failure) -> {
-          if (failure == null) {
-            outcome.complete(new Done<>(result));
-          } else if (Stages.unwrap(failure) instanceof EventStoreException refusal) {
-            outcome.complete(new Refused<>(refusal));
-          } else {
-            outcome.completeExceptionally(Stages.unwrap(failure));
-          }
-        });
+    operation.whenComplete((result, failure) -> {
+      if (failure == null) {
+        outcome.complete(new Done<>(result));
+      } else if (Stages.unwrap(failure) instanceof EventStoreException refusal) {
+        outcome.complete(new Refused<>(refusal));
+      } else {
+        outcome.completeExceptionally(Stages.unwrap(failure));
+      }
+    });
     return outcome;
   }
 

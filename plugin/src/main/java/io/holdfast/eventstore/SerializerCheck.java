@@ -95,17 +95,16 @@ public record SerializerCheck(long events, long skipped, List<Finding> findings)
   private static SerializerCheck of(SerializerScan.Result scan) {
     List<Finding> findings = new ArrayList<>();
     scan.unreadable()
-        .forEach(
-            (one, count) ->
-                findings.add(
-                    new Finding(
-                        one.type(),
-                        one.schemaVersion(),
-                        one.lacksClass(),
-                        count,
-                        one.streamId(),
-                        one.version(),
-                        one.reason())));
+        .forEach((one, count) ->
+            findings.add(
+                new Finding(
+                    one.type(),
+                    one.schemaVersion(),
+                    one.lacksClass(),
+                    count,
+                    one.streamId(),
+                    one.version(),
+                    one.reason())));
     return new SerializerCheck(scan.events(), scan.skipped(), findings);
   }
 

@@ -150,11 +150,10 @@ public final class Cleanup {
         id ->
             steps
                 .deleteOldSnapshots(id, snapshotsToKeep, Instant.ofEpochMilli(keepAfterMillis))
-                .thenCompose(
-                    oldest ->
-                        oldest.isEmpty()
-                            ? completedFuture(null)
-                            : steps.deleteEvents(id, oldest.get().sequenceNr())));
+                .thenCompose(oldest ->
+                    oldest.isEmpty()
+                        ? completedFuture(null)
+                        : steps.deleteEvents(id, oldest.get().sequenceNr())));
   }
 
   /** Deletes all but the latest snapshots, and no events. Returns the oldest one that remains. */

@@ -78,9 +78,8 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
     CompletableFuture<Void> answered =
         Stages.unwrapped(probe().thenRun(() -> lastAnswer = clocks.now()));
     return Stages.limited(settings.timeout(), answered, SharedThreads.workers())
-        .handle(
-            (done, failure) ->
-                unfitness().or(() -> failure == null ? noProblem() : problemOf(failure)));
+        .handle((done, failure) ->
+            unfitness().or(() -> failure == null ? noProblem() : problemOf(failure)));
   }
 
   /**

@@ -245,20 +245,17 @@ public final class HoldfastReadJournal
     return translatedStage(
         events
             .find(checked(persistenceId), sequenceNr)
-            .thenCompose(
-                row ->
-                    row.isEmpty()
-                        ? completedFuture(
-                            List.<org.apache.pekko.persistence.query.typed.EventEnvelope<E>>of())
-                        : envelopes.<E>typed(row.get()))
-            .thenApply(
-                found ->
-                    found.stream()
-                        .findFirst()
-                        .orElseThrow(
-                            () ->
-                                new NoSuchElementException(
-                                    "'%s' has no event %s".formatted(persistenceId, sequenceNr)))));
+            .thenCompose(row ->
+                row.isEmpty()
+                    ? completedFuture(
+                        List.<org.apache.pekko.persistence.query.typed.EventEnvelope<E>>of())
+                    : envelopes.<E>typed(row.get()))
+            .thenApply(found ->
+                found.stream()
+                    .findFirst()
+                    .orElseThrow(() ->
+                        new NoSuchElementException(
+                            "'%s' has no event %s".formatted(persistenceId, sequenceNr)))));
   }
 
   /**

@@ -171,14 +171,13 @@ public final class HoldfastScalaReadJournal
 
   private static <T, S> Future<S> future(CompletionStage<T> stage, Function<T, S> toScala) {
     Promise<S> promise = Futures.promise();
-    stage.whenComplete(
-        (result, failure) -> {
-          if (failure == null) {
-            promise.success(toScala.apply(result));
-          } else {
-            promise.failure(failure);
-          }
-        });
+    stage.whenComplete((result, failure) -> {
+      if (failure == null) {
+        promise.success(toScala.apply(result));
+      } else {
+        promise.failure(failure);
+      }
+    });
     return promise.future();
   }
 }

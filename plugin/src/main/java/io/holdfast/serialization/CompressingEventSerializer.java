@@ -151,11 +151,10 @@ public final class CompressingEventSerializer implements EventSerializer {
     String contentType =
         payload
             .parameter(CONTENT)
-            .orElseThrow(
-                () ->
-                    SerializationException.withSummary(
-                        "event type '%s' has content type '%s', which does not say what is compressed"
-                            .formatted(type, payload.contentType())));
+            .orElseThrow(() ->
+                SerializationException.withSummary(
+                    "event type '%s' has content type '%s', which does not say what is compressed"
+                        .formatted(type, payload.contentType())));
     return new SerializedPayload(contentType, decompress(type, payload.bytes()));
   }
 

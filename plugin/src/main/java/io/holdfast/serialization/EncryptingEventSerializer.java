@@ -228,11 +228,10 @@ public final class EncryptingEventSerializer implements EventSerializer {
   private static String parameter(String name, String type, SerializedPayload payload) {
     return payload
         .parameter(name)
-        .orElseThrow(
-            () ->
-                SerializationException.withSummary(
-                    "event type '%s' has content type '%s', which has no parameter '%s'"
-                        .formatted(type, payload.contentType(), name)));
+        .orElseThrow(() ->
+            SerializationException.withSummary(
+                "event type '%s' has content type '%s', which has no parameter '%s'"
+                    .formatted(type, payload.contentType(), name)));
   }
 
   private static SerializationException deleted(String type, String keyId) {

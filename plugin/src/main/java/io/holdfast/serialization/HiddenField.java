@@ -50,10 +50,9 @@ record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
   private static @Nullable Method accessor(Field field, Class<?> owner) {
     String name = ObjectFields.plainName(field.getName()); // Lower case, without separators.
     return Stream.of(name, "get" + name, "is" + name)
-        .flatMap(
-            wanted ->
-                Stream.of(owner.getMethods())
-                    .filter(method -> ObjectFields.plainName(method.getName()).equals(wanted)))
+        .flatMap(wanted ->
+            Stream.of(owner.getMethods())
+                .filter(method -> ObjectFields.plainName(method.getName()).equals(wanted)))
         .filter(method -> mayBeGetter(method, field, owner))
         .filter(Method::trySetAccessible)
         .findFirst()

@@ -620,16 +620,15 @@ public final class JsonEventSerializer implements EventSerializer {
       HiddenFields hiddenFields = HiddenFields.of(complete);
       Set<String> alwaysChecked = new HashSet<>();
       Map<String, String> refusals = new HashMap<>();
-      classes.forEach(
-          (type, payloadClass) -> {
-            foreign.check(payloadClass, complete.findMixInClassFor(payloadClass));
-            RoundTripCheck trip = new RoundTripCheck(complete);
-            trip.check(type, payloadClass); // Throws if it could be written but not read.
-            if (trip.hasOpenTypes()) { // Reading may fail for some values, as with a factory.
-              alwaysChecked.add(type); // even if the event's shape has passed before
-            }
-            trip.loss().ifPresent(loss -> refusals.put(type, refusal(type, payloadClass, loss)));
-          });
+      classes.forEach((type, payloadClass) -> {
+        foreign.check(payloadClass, complete.findMixInClassFor(payloadClass));
+        RoundTripCheck trip = new RoundTripCheck(complete);
+        trip.check(type, payloadClass); // Throws if it could be written but not read.
+        if (trip.hasOpenTypes()) { // Reading may fail for some values, as with a factory.
+          alwaysChecked.add(type); // even if the event's shape has passed before
+        }
+        trip.loss().ifPresent(loss -> refusals.put(type, refusal(type, payloadClass, loss)));
+      });
       refusals.values().forEach(refusal -> LOG.warn("{}", refusal));
       Jackson2Binding binding = new Jackson2Binding(complete); // for both trees and objects
       JsonLossCheck lossCheck = new JsonLossCheck(level, lossy, alwaysChecked, hiddenFields);

@@ -60,15 +60,14 @@ record MediaType(String name, Map<String, String> parameters) {
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder(name);
-    parameters.forEach(
-        (parameter, value) -> {
-          text.append("; ").append(parameter).append('=');
-          if (isToken(value)) {
-            text.append(value);
-          } else {
-            text.append('"').append(value.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
-          }
-        });
+    parameters.forEach((parameter, value) -> {
+      text.append("; ").append(parameter).append('=');
+      if (isToken(value)) {
+        text.append(value);
+      } else {
+        text.append('"').append(value.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
+      }
+    });
     return text.toString();
   }
 

@@ -235,10 +235,9 @@ final class RoundTripCheck {
         && (given == null || given.access() == JsonProperty.Access.AUTO)
         && Arrays.stream(type.getDeclaredFields())
             .filter(field -> field.getName().equals(property.getName()))
-            .anyMatch(
-                field ->
-                    (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-                        && !field.isAnnotationPresent(JsonIgnore.class));
+            .anyMatch(field ->
+                (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+                    && !field.isAnnotationPresent(JsonIgnore.class));
   }
 
   /** Whether Jackson passes no arguments, or uses the constructor that all objects go through. */

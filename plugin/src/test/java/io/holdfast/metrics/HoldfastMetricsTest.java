@@ -135,13 +135,12 @@ class HoldfastMetricsTest {
     HoldfastMetrics.get(system).bindTo(registry);
     assertThat(registry.get("holdfast.problems").counters())
         .hasSameSizeAs(Problem.values())
-        .allSatisfy(
-            counter -> {
-              String problem = String.valueOf(counter.getId().getTag("problem"));
-              assertThat(page)
-                  .contains("`" + problem + "`")
-                  .containsIgnoringCase("\n| `Holdfast" + problem.replace("-", "") + "` |");
-            });
+        .allSatisfy(counter -> {
+          String problem = String.valueOf(counter.getId().getTag("problem"));
+          assertThat(page)
+              .contains("`" + problem + "`")
+              .containsIgnoringCase("\n| `Holdfast" + problem.replace("-", "") + "` |");
+        });
   }
 
   @Test

@@ -91,11 +91,10 @@ class BinaryEventSerializerTest {
   @Test
   void refusesANameOrClassTwice() {
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                builder()
-                    .register(
-                        "ParcelMoved", Duration.class, Duration::toByteArray, Duration::parseFrom))
+        .isThrownBy(() ->
+            builder()
+                .register(
+                    "ParcelMoved", Duration.class, Duration::toByteArray, Duration::parseFrom))
         .withMessageContaining("'ParcelMoved'");
     assertThatIllegalArgumentException()
         .isThrownBy(

@@ -248,10 +248,9 @@ class EncryptingEventSerializerTest {
 
   private void assertRefused(String contentType, byte[] bytes) {
     assertThatExceptionOfType(SerializationException.class)
-        .isThrownBy(
-            () ->
-                serializer.deserialize(
-                    "Noted", new SerializedPayload(contentType, ByteString.fromArray(bytes))))
+        .isThrownBy(() ->
+            serializer.deserialize(
+                "Noted", new SerializedPayload(contentType, ByteString.fromArray(bytes))))
         .withMessageContaining("'Noted' cannot be decrypted");
   }
 
@@ -277,10 +276,9 @@ class EncryptingEventSerializerTest {
             "application/vnd.holdfast.aes-siv; content=\"application/json\"",
             "application/vnd.holdfast.aes-gcm; key=k1")) {
       assertThatExceptionOfType(SerializationException.class)
-          .isThrownBy(
-              () ->
-                  serializer.deserialize(
-                      "Noted", new SerializedPayload(contentType, ByteString.fromString("x"))))
+          .isThrownBy(() ->
+              serializer.deserialize(
+                  "Noted", new SerializedPayload(contentType, ByteString.fromString("x"))))
           .withMessageContaining("has no parameter");
     }
   }

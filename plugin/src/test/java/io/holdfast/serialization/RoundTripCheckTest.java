@@ -319,19 +319,18 @@ class RoundTripCheckTest {
         .isThrownBy(
             () -> builder().register(AtTime.class).mapper(JsonMapper.builder().build()).build())
         .withMessageContainingAll("AtTime.at", "java.time.Instant", "module");
-    assertThatCode(
-            () ->
-                builder()
-                    .register(Drawn.class)
-                    .mapper(
-                        JsonMapper.builder()
-                            .activateDefaultTyping(
-                                com.fasterxml.jackson.databind.jsontype
-                                    .BasicPolymorphicTypeValidator.builder()
-                                    .allowIfBaseType(Shape.class)
-                                    .build())
-                            .build())
-                    .build())
+    assertThatCode(() ->
+            builder()
+                .register(Drawn.class)
+                .mapper(
+                    JsonMapper.builder()
+                        .activateDefaultTyping(
+                            com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator
+                                .builder()
+                                .allowIfBaseType(Shape.class)
+                                .build())
+                        .build())
+                .build())
         .doesNotThrowAnyException();
   }
 

@@ -41,15 +41,14 @@ final class PageCommand implements Callable<Integer> {
     StringBuilder text = new StringBuilder(LatencyPage.markdown(results));
     results
         .scenarios()
-        .forEach(
-            (name, variants) -> {
-              // Only tuning needs the CPU times of the whole job.
-              if (!LatencyPage.shows(name)
-                  && !name.contains(JobRound.CPU)
-                  && !ComparedCase.RETIRED.containsKey(name)) {
-                text.append("### " + title(name) + "\n\n" + Tables.markdown(variants) + "\n");
-              }
-            });
+        .forEach((name, variants) -> {
+          // Only tuning needs the CPU times of the whole job.
+          if (!LatencyPage.shows(name)
+              && !name.contains(JobRound.CPU)
+              && !ComparedCase.RETIRED.containsKey(name)) {
+            text.append("### " + title(name) + "\n\n" + Tables.markdown(variants) + "\n");
+          }
+        });
     // Some cases have their own parts, so that a run of only these keeps the other figures.
     boolean hasBusy = writeOrAppend(GeneratedPart.BUSY, LatencyPage.busyMarkdown(results), text);
     boolean hasTransactions =

@@ -23,11 +23,10 @@ public final class WorkerMain {
   public static void main(String[] arguments) throws Exception {
     // If the start fails, the threads of an actor system must not keep the process alive.
     Thread.currentThread()
-        .setUncaughtExceptionHandler(
-            (thread, failure) -> {
-              thread.getThreadGroup().uncaughtException(thread, failure);
-              Runtime.getRuntime().exit(1);
-            });
+        .setUncaughtExceptionHandler((thread, failure) -> {
+          thread.getThreadGroup().uncaughtException(thread, failure);
+          Runtime.getRuntime().exit(1);
+        });
     BlockingQueue<String> commands = new LinkedBlockingQueue<>();
     Thread reader = new Thread(() -> read(commands), "commands");
     reader.setDaemon(true);

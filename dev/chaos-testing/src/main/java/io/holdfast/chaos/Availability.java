@@ -26,10 +26,9 @@ final class Availability {
     this.acknowledged =
         history
             .operations()
-            .filter(
-                op ->
-                    op.operation() instanceof Operation.Adding
-                        || op.operation() instanceof Operation.AppendAll)
+            .filter(op ->
+                op.operation() instanceof Operation.Adding
+                    || op.operation() instanceof Operation.AppendAll)
             .filter(op -> op.outcome() instanceof Outcome.Ok)
             .sorted(Comparator.comparingLong(Op::completedAt))
             .toList();
@@ -52,16 +51,15 @@ final class Availability {
     AffectedStreams affected = new AffectedStreams(history);
     return history.faults().stream()
         .sorted(Comparator.comparingLong(Fault::from))
-        .map(
-            fault ->
-                new RunResult.FaultTime(
-                    fault.kind(),
-                    fault.where(),
-                    fault.detail(),
-                    seconds(fault.from()),
-                    seconds(Math.min(fault.to(), history.lastAt())),
-                    nextAppendMillis(fault),
-                    affected.by(fault)))
+        .map(fault ->
+            new RunResult.FaultTime(
+                fault.kind(),
+                fault.where(),
+                fault.detail(),
+                seconds(fault.from()),
+                seconds(Math.min(fault.to(), history.lastAt())),
+                nextAppendMillis(fault),
+                affected.by(fault)))
         .toList();
   }
 

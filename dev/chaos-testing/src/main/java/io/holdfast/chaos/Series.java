@@ -82,15 +82,14 @@ final class Series {
     }
     out.println();
     out.printf(Locale.ROOT, BUG_ROW, "planted bug", "seed", "shown after", "");
-    lastRuns.forEach(
-        (bug, run) ->
-            out.printf(
-                Locale.ROOT,
-                BUG_ROW,
-                bug.name().toLowerCase(Locale.ROOT),
-                run.hasViolations() ? run.seed() : "",
-                run.hasViolations() ? run.shownAfterSeconds() + " s" : "never",
-                run.found()));
+    lastRuns.forEach((bug, run) ->
+        out.printf(
+            Locale.ROOT,
+            BUG_ROW,
+            bug.name().toLowerCase(Locale.ROOT),
+            run.hasViolations() ? run.seed() : "",
+            run.hasViolations() ? run.shownAfterSeconds() + " s" : "never",
+            run.found()));
     long found = lastRuns.values().stream().filter(RunSummary::hasViolations).count();
     out.printf("%s of %s planted bugs found%n", found, bugs.size());
     out.flush();

@@ -59,14 +59,9 @@ record Verdict(Path history, Report report, List<Path> drawings) {
   private void printCoverage(PrintWriter out) {
     out.println("Reached:");
     Coverage.of(report.history())
-        .forEach(
-            (name, count) ->
-                out.printf(
-                    Locale.ROOT,
-                    "  %-32s%,9d%s%n",
-                    name,
-                    count,
-                    count == 0 ? "  (not reached)" : ""));
+        .forEach((name, count) ->
+            out.printf(
+                Locale.ROOT, "  %-32s%,9d%s%n", name, count, count == 0 ? "  (not reached)" : ""));
   }
 
   private void printWaits(PrintWriter out) {
@@ -79,28 +74,25 @@ record Verdict(Path history, Report report, List<Path> drawings) {
     }
     new WaitCheck(report.history())
         .longest()
-        .ifPresent(
-            wait ->
-                out.printf(
-                    "Longest wait without a fault that could affect the stream: %s, of '%s'%n",
-                    wait.text(), wait.stream()));
+        .ifPresent(wait ->
+            out.printf(
+                "Longest wait without a fault that could affect the stream: %s, of '%s'%n",
+                wait.text(), wait.stream()));
   }
 
   private void printOperations(PrintWriter out) {
     out.printf(Locale.ROOT, "%-14s", "Operations");
-    OUTCOMES.forEach(
-        outcome ->
-            out.printf(Locale.ROOT, "%13s", outcome.equals("ok") ? "acknowledged" : outcome));
+    OUTCOMES.forEach(outcome ->
+        out.printf(Locale.ROOT, "%13s", outcome.equals("ok") ? "acknowledged" : outcome));
     out.println();
     report
         .operations()
-        .forEach(
-            (kind, counts) -> {
-              out.printf(Locale.ROOT, "  %-12s", kind);
-              OUTCOMES.forEach(
-                  outcome -> out.printf(Locale.ROOT, "%,13d", counts.getOrDefault(outcome, 0L)));
-              out.println();
-            });
+        .forEach((kind, counts) -> {
+          out.printf(Locale.ROOT, "  %-12s", kind);
+          OUTCOMES.forEach(
+              outcome -> out.printf(Locale.ROOT, "%,13d", counts.getOrDefault(outcome, 0L)));
+          out.println();
+        });
   }
 
   private static String counts(Map<String, Long> counts) {

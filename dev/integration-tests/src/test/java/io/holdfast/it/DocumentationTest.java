@@ -111,22 +111,17 @@ class DocumentationTest {
   void parsesAsItStands(Page page) {
     ObjectMapper json = new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
     assertThat(page.blocks("json"))
-        .allSatisfy(
-            block ->
-                assertThatCode(
-                        () -> json.readerFor(Object.class).readValues(block.code()).readAll())
-                    .doesNotThrowAnyException());
+        .allSatisfy(block ->
+            assertThatCode(() -> json.readerFor(Object.class).readValues(block.code()).readAll())
+                .doesNotThrowAnyException());
     assertThat(page.blocks("xml"))
-        .allSatisfy(
-            block ->
-                assertThatCode(
-                        () ->
-                            DocumentBuilderFactory.newInstance()
-                                .newDocumentBuilder()
-                                .parse(
-                                    new InputSource(
-                                        new StringReader("<all>" + block.code() + "</all>"))))
-                    .doesNotThrowAnyException());
+        .allSatisfy(block ->
+            assertThatCode(() ->
+                    DocumentBuilderFactory.newInstance()
+                        .newDocumentBuilder()
+                        .parse(
+                            new InputSource(new StringReader("<all>" + block.code() + "</all>"))))
+                .doesNotThrowAnyException());
     // A semicolon ends a statement of Mermaid, even within a text.
     assertThat(page.blocks("mermaid")).noneMatch(block -> block.code().contains(";"));
   }
@@ -150,11 +145,10 @@ class DocumentationTest {
       assertThat(all.root().keySet())
           .filteredOn(path -> all.hasPath(ConfigUtil.joinPath(path, "cassandra", "keyspace")))
           .contains("holdfast")
-          .allSatisfy(
-              store ->
-                  assertThatCode(() -> Section.ofStore(all, store))
-                      .as("%s, line %d", page, block.line())
-                      .doesNotThrowAnyException());
+          .allSatisfy(store ->
+              assertThatCode(() -> Section.ofStore(all, store))
+                  .as("%s, line %d", page, block.line())
+                  .doesNotThrowAnyException());
     }
   }
 

@@ -39,10 +39,9 @@ class ExecutorsTest {
   void noTaskRunsOnTheDefaultExecutor() {
     assertThat(LIBRARIES.contain(EventStore.class)).isTrue();
     assertThat(
-            calls(
-                call ->
-                    (ASYNC.matcher(call.getName()).matches() && !hasExecutor(call))
-                        || THREADS_OF_THE_JDK.matcher(call.getTarget().getFullName()).matches()))
+            calls(call ->
+                (ASYNC.matcher(call.getName()).matches() && !hasExecutor(call))
+                    || THREADS_OF_THE_JDK.matcher(call.getTarget().getFullName()).matches()))
         .as("calls without an executor; pass one, or use Stages or Clocks")
         .isEmpty();
   }
@@ -51,12 +50,10 @@ class ExecutorsTest {
   @Test
   void stagesOfPekkoGoOnWithAnExecutor() {
     assertThat(
-            calls(
-                call ->
-                    isStageOfPekko(call.getTarget())
-                        && callsOf(call.getOrigin())
-                            .noneMatch(
-                                next -> hasExecutor(next) || next.getName().equals("isDone"))))
+            calls(call ->
+                isStageOfPekko(call.getTarget())
+                    && callsOf(call.getOrigin())
+                        .noneMatch(next -> hasExecutor(next) || next.getName().equals("isDone"))))
         .as("stages of Pekko in methods that name no executor; use Stages.on")
         .isEmpty();
   }

@@ -22,25 +22,24 @@ import java.util.stream.Stream;
 /** The calls in the compiled classes of the published libraries. */
 final class LibraryCalls {
   static final JavaClasses LIBRARIES =
-      ArchConfiguration.withThreadLocalScope(
-          settings -> {
-            settings.setResolveMissingDependenciesFromClassPath(false);
-            return new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importUrls(
-                    Stream.of(
-                            EventStore.class,
-                            InMemoryEventStore.class,
-                            EmbeddedCassandra.class,
-                            JdbcReadModel.class,
-                            KafkaPublisher.class,
-                            KubernetesNode.class,
-                            HoldfastConsole.class,
-                            ProcessManager.class,
-                            EventSubscription.class)
-                        .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-                        .toList());
-          });
+      ArchConfiguration.withThreadLocalScope(settings -> {
+        settings.setResolveMissingDependenciesFromClassPath(false);
+        return new ClassFileImporter()
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .importUrls(
+                Stream.of(
+                        EventStore.class,
+                        InMemoryEventStore.class,
+                        EmbeddedCassandra.class,
+                        JdbcReadModel.class,
+                        KafkaPublisher.class,
+                        KubernetesNode.class,
+                        HoldfastConsole.class,
+                        ProcessManager.class,
+                        EventSubscription.class)
+                    .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                    .toList());
+      });
 
   private LibraryCalls() {}
 

@@ -53,12 +53,11 @@ final class SimulatedBackup {
       }
     }
     clock.set(now);
-    versions.forEach(
-        (id, version) -> {
-          StreamInfo original = await(from.getStreamInfo(id));
-          if (original.version() == version) {
-            await(to.truncateStream(id, original.firstVersion()));
-          }
-        });
+    versions.forEach((id, version) -> {
+      StreamInfo original = await(from.getStreamInfo(id));
+      if (original.version() == version) {
+        await(to.truncateStream(id, original.firstVersion()));
+      }
+    });
   }
 }

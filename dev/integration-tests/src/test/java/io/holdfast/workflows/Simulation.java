@@ -408,19 +408,16 @@ final class Simulation {
         violations.add("has overtaken an event: " + deadline);
       }
       CompletableFuture<Boolean> result = new CompletableFuture<>();
-      firing.add(
-          () -> {
-            try {
-              Dispatch node = dispatch(connect(24), time);
-              result.complete(
-                  await(node.engine().targetOf(node.wheel()).fire(deadline, horizonMillis)));
-            } catch (UnavailableException
-                | UnknownOutcomeException
-                | ConcurrencyException failure) {
-              failedTrips.add(trip.replace("Trip.process|", ""));
-              result.completeExceptionally(failure);
-            }
-          });
+      firing.add(() -> {
+        try {
+          Dispatch node = dispatch(connect(24), time);
+          result.complete(
+              await(node.engine().targetOf(node.wheel()).fire(deadline, horizonMillis)));
+        } catch (UnavailableException | UnknownOutcomeException | ConcurrencyException failure) {
+          failedTrips.add(trip.replace("Trip.process|", ""));
+          result.completeExceptionally(failure);
+        }
+      });
       return result;
     }
 
@@ -497,12 +494,11 @@ final class Simulation {
     long healed = clock.millis();
     record Due(long millis, String trip, boolean isTick) {}
     List<Due> all = new ArrayList<>();
-    begunAt.forEach(
-        (trip, time) -> {
-          long slack = failedTrips.contains(trip) ? 31 * MINUTE : 0;
-          all.add(new Due(Math.max(healed, time + delays.get(trip)) + slack, trip, false));
-          all.add(new Due(Math.max(healed, time + 2 * delays.get(trip)) + slack, trip, true));
-        });
+    begunAt.forEach((trip, time) -> {
+      long slack = failedTrips.contains(trip) ? 31 * MINUTE : 0;
+      all.add(new Due(Math.max(healed, time + delays.get(trip)) + slack, trip, false));
+      all.add(new Due(Math.max(healed, time + 2 * delays.get(trip)) + slack, trip, true));
+    });
     all.sort(Comparator.comparingLong(Due::millis));
     for (Due due : all) {
       clock.set(Instant.ofEpochMilli(due.millis() - 1));
@@ -578,10 +574,9 @@ final class Simulation {
         steps.stream()
             .dropWhile(payload -> !payload.equals(new Noted("begun")))
             .takeWhile(payload -> !payload.equals(new Doors.Visit("1")))
-            .filter(
-                it ->
-                    it instanceof WorkflowEvent.ProcessCommandQueued queued
-                        && queued.target().isEmpty())
+            .filter(it ->
+                it instanceof WorkflowEvent.ProcessCommandQueued queued
+                    && queued.target().isEmpty())
             .count();
     long early = pingsOf(trip).stream().filter(at -> at == begun && delays.get(trip) >= 0).count();
     if (steps.contains(new Noted("tick"))) {
@@ -601,11 +596,10 @@ final class Simulation {
     return feed.stream()
         .filter(event -> event.streamId().equals("Trip.process|" + trip))
         .filter(event -> event.payload() instanceof ProcessCommandAnswered)
-        .mapToLong(
-            answer ->
-                answer.metadata().entries().get("deliveryMillis") instanceof Number began
-                    ? answer.timestamp() - began.longValue()
-                    : 0)
+        .mapToLong(answer ->
+            answer.metadata().entries().get("deliveryMillis") instanceof Number began
+                ? answer.timestamp() - began.longValue()
+                : 0)
         .sum();
   }
 

@@ -152,10 +152,8 @@ class StoredFormTest {
     await(new ProgressLog("Ring", store).add(position, /* start= */ 1, /* passedMillis= */ 5));
 
     assertThat(await(store.readStream("Ring.progress|log")).events())
-        .map(
-            it ->
-                (it.type() + new TreeMap<>(it.metadata().entries()))
-                    .replaceAll("[-0-9a-f]{36}", "ID"))
+        .map(it ->
+            (it.type() + new TreeMap<>(it.metadata().entries())).replaceAll("[-0-9a-f]{36}", "ID"))
         .containsExactly(
             "ProcessInputIgnored{position=ID, unhandled=[[Bell|1, 2, 3]]}",
             "ProcessInputIgnored{bookmark=here, passedMillis=5, position=ID, slices=[0, 511], start=1}");

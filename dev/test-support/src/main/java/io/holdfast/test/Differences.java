@@ -57,16 +57,15 @@ final class Differences {
    */
   List<String> surprises(Map<String, List<String>> failures, Predicate<String> isAskedFor) {
     List<String> surprises = new ArrayList<>();
-    failures.forEach(
-        (test, ofTest) -> {
-          String text = texts.get(test);
-          if (text != null && ofTest.isEmpty()) {
-            surprises.add(test + ": is listed, but passes; remove its entry");
-          }
-          ofTest.stream()
-              .filter(failure -> text == null || !failure.contains(text.replace(IN_VAIN, "")))
-              .forEach(failure -> surprises.add(test + ": " + failure));
-        });
+    failures.forEach((test, ofTest) -> {
+      String text = texts.get(test);
+      if (text != null && ofTest.isEmpty()) {
+        surprises.add(test + ": is listed, but passes; remove its entry");
+      }
+      ofTest.stream()
+          .filter(failure -> text == null || !failure.contains(text.replace(IN_VAIN, "")))
+          .forEach(failure -> surprises.add(test + ": " + failure));
+    });
     texts.keySet().stream()
         .filter(test -> isAskedFor.test(test) && !failures.containsKey(test))
         .forEach(test -> surprises.add(test + ": is listed, but no such test ran"));

@@ -33,7 +33,6 @@ public final class KubernetesApi implements AutoCloseable {
   public static final String PASSWORD = "changeit";
 
   private static final String PODS = "/api/v1/namespaces/test/pods";
-  
 
   /** The state of a pod. */
   public enum State {
@@ -113,11 +112,17 @@ public final class KubernetesApi implements AutoCloseable {
         new Listed(
             app,
             """
-      {"metadata": {"name": "%s", "labels": {"app": "%s"}%s},
-       "spec": {"containers": [{"name": "node", "ports": [{"name": "management", "containerPort": %s}]}]},
-       "status": {"phase": "Running", "podIP": "%s", "containerStatuses": [{"name": "node", "state": {"%s": {}}}]}}
-      """.formatted(
-                name, app, deletion, port, ip, state == State.CRASHED ? "waiting" : "running")));
+            {"metadata": {"name": "%s", "labels": {"app": "%s"}%s},
+             "spec": {"containers": [{"name": "node", "ports": [{"name": "management", "containerPort": %s}]}]},
+             "status": {"phase": "Running", "podIP": "%s", "containerStatuses": [{"name": "node", "state": {"%s": {}}}]}}
+            """
+                .formatted(
+                    name,
+                    app,
+                    deletion,
+                    port,
+                    ip,
+                    state == State.CRASHED ? "waiting" : "running")));
   }
 
   public void remove(String name) {

@@ -42,10 +42,9 @@ public final class Postgres implements AutoCloseable {
     this.environment = Map.copyOf(environment);
     programs =
         programs()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "PostgreSQL is not installed, or its programs are not on the PATH"));
+            .orElseThrow(() ->
+                new IOException(
+                    "PostgreSQL is not installed, or its programs are not on the PATH"));
     folder = Files.createTempDirectory("holdfast-postgres");
     Path secret = Files.writeString(folder.resolve("password"), password);
     launcher = asItsUser(folder, secret);
@@ -98,11 +97,10 @@ public final class Postgres implements AutoCloseable {
             Stream.ofNullable(new File("/usr/lib/postgresql").listFiles())
                 .flatMap(Stream::of)
                 .map(version -> version.toPath().resolve("bin")))
-        .filter(
-            bin ->
-                Stream.of("initdb", "pg_ctl", "pg_basebackup")
-                    .map(bin::resolve)
-                    .allMatch(Files::isExecutable))
+        .filter(bin ->
+            Stream.of("initdb", "pg_ctl", "pg_basebackup")
+                .map(bin::resolve)
+                .allMatch(Files::isExecutable))
         .findFirst();
   }
 

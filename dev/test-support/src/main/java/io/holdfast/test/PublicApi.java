@@ -234,13 +234,12 @@ public final class PublicApi {
       Stream.concat(
               Stream.of(type.getMethods()),
               hierarchy.stream().flatMap(one -> Stream.of(one.getDeclaredMethods())))
-          .forEach(
-              method ->
-                  isOpen.putIfAbsent(
-                      signatures.erased(method),
-                      isAbstract(method.getModifiers())
-                          && method.getDefaultValue() == null
-                          && (!type.isAnnotation() || method.getDeclaringClass() == type)));
+          .forEach(method ->
+              isOpen.putIfAbsent(
+                  signatures.erased(method),
+                  isAbstract(method.getModifiers())
+                      && method.getDefaultValue() == null
+                      && (!type.isAnnotation() || method.getDeclaringClass() == type)));
     }
     Set<String> methods = new TreeSet<>(isOpen.keySet());
     methods.removeIf(

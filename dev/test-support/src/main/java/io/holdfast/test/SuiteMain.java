@@ -85,10 +85,9 @@ final class SuiteMain implements TestExecutionListener {
   public static void main(String[] arguments) throws IOException {
     ProcessHandle.current()
         .parent()
-        .ifPresent(
-            parent -> {
-              var _ = parent.onExit().thenRun(() -> System.exit(1));
-            });
+        .ifPresent(parent -> {
+          var _ = parent.onExit().thenRun(() -> System.exit(1));
+        });
     Selection selection =
         new Selection(arguments[3], arguments[4], Differences.read(Path.of(arguments[5])));
     List<ClassSelector> classes = classes(Path.of(arguments[1]), arguments[2]);

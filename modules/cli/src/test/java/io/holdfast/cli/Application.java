@@ -59,43 +59,43 @@ public record Application(ActorSystem<Void> system, EventStore store) implements
                     .withFallback(
                         ConfigFactory.parseString(
                             """
-                        holdfast {
-                          cassandra { keyspace = "%s", partition-size = %s, connect.timeout = 60 s }
-                          journal {
-                            max-batch-size = 10
-                            recovery-event-timeout = 180 s
-                            circuit-breaker.call-timeout = 150 s
-                          }
-                          event-store { cluster-timeout = 60 s, append-timeout = 180 s, read-timeout = 180 s }
-                          snapshot-store { chunk-size = 64 KiB, circuit-breaker.call-timeout = 150 s }
-                          subscription { checkpoint-events = 1, poll-interval = 100 ms, max-attempts = 1 }
-                        }
-                        pekko {
-                          persistence.journal.plugin = "holdfast.journal"
-                          persistence.snapshot-store.plugin = "holdfast.snapshot-store"
-                          loggers = ["org.apache.pekko.event.slf4j.Slf4jLogger"]
-                          logging-filter = "org.apache.pekko.event.slf4j.Slf4jLoggingFilter"
-                          actor { provider = cluster, allow-java-serialization = off }
-                          remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
-                          remote.artery.advanced.maximum-frame-size = 6 MiB
-                          cluster.downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
-                          cluster.jmx.multi-mbeans-in-same-jvm = on
-                          coordinated-shutdown {
-                            exit-jvm = off
-                            run-by-jvm-shutdown-hook = off
-                            # The tests rely on the ends of logs.
-                            phases.before-actor-system-terminate.timeout = 5 minutes
-                          }
-                        }
-                        datastax-java-driver {
-                          profiles.holdfast.basic.request.timeout = 60 s
-                          advanced {
-                            connection { connect-timeout = 60 s, init-query-timeout = 60 s }
-                            control-connection.timeout = 60 s
-                            heartbeat.timeout = 60 s
-                          }
-                        }
-                        """
+                            holdfast {
+                              cassandra { keyspace = "%s", partition-size = %s, connect.timeout = 60 s }
+                              journal {
+                                max-batch-size = 10
+                                recovery-event-timeout = 180 s
+                                circuit-breaker.call-timeout = 150 s
+                              }
+                              event-store { cluster-timeout = 60 s, append-timeout = 180 s, read-timeout = 180 s }
+                              snapshot-store { chunk-size = 64 KiB, circuit-breaker.call-timeout = 150 s }
+                              subscription { checkpoint-events = 1, poll-interval = 100 ms, max-attempts = 1 }
+                            }
+                            pekko {
+                              persistence.journal.plugin = "holdfast.journal"
+                              persistence.snapshot-store.plugin = "holdfast.snapshot-store"
+                              loggers = ["org.apache.pekko.event.slf4j.Slf4jLogger"]
+                              logging-filter = "org.apache.pekko.event.slf4j.Slf4jLoggingFilter"
+                              actor { provider = cluster, allow-java-serialization = off }
+                              remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+                              remote.artery.advanced.maximum-frame-size = 6 MiB
+                              cluster.downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
+                              cluster.jmx.multi-mbeans-in-same-jvm = on
+                              coordinated-shutdown {
+                                exit-jvm = off
+                                run-by-jvm-shutdown-hook = off
+                                # The tests rely on the ends of logs.
+                                phases.before-actor-system-terminate.timeout = 5 minutes
+                              }
+                            }
+                            datastax-java-driver {
+                              profiles.holdfast.basic.request.timeout = 60 s
+                              advanced {
+                                connection { connect-timeout = 60 s, init-query-timeout = 60 s }
+                                control-connection.timeout = 60 s
+                                heartbeat.timeout = 60 s
+                              }
+                            }
+                            """
                                 .formatted(keyspace, partitionSize)))
                     .withFallback(ConfigFactory.load())
                     .resolve()));

@@ -195,11 +195,10 @@ class CommandsTest {
     node.append("Unwanted|1", 3);
     await()
         .pollInterval(Duration.ofSeconds(2))
-        .untilAsserted(
-            () ->
-                assertThat(tool.run("subscriptions", "list").out())
-                    .contains("none for it")
-                    .doesNotContain("Counts include"));
+        .untilAsserted(() ->
+            assertThat(tool.run("subscriptions", "list").out())
+                .contains("none for it")
+                .doesNotContain("Counts include"));
   }
 
   @Test

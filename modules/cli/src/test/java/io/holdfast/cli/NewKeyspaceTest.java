@@ -69,7 +69,8 @@ class NewKeyspaceTest {
         INSERT INTO KEYSPACE_NAME.events (persistence_id, partition_nr, seq_nr, json) VALUES ('Order|9', 0, 1, '{}');
         ALTER TABLE KEYSPACE_NAME.parked_events DROP error;
         ALTER TABLE KEYSPACE_NAME.streams WITH gc_grace_seconds = 60;
-        ALTER TABLE KEYSPACE_NAME.settings ADD note text""");
+        ALTER TABLE KEYSPACE_NAME.settings ADD note text\
+        """);
     Tool.Result differences = tool.run("schema", "diff", "--json");
     assertThat(differences.code()).isEqualTo(ExitCode.NEGATIVE);
     assertThat(differences.json().findValuesAsText("kind"))
@@ -105,7 +106,8 @@ class NewKeyspaceTest {
         ALTER TABLE KEYSPACE_NAME.streams WITH speculative_retry = '99p';
         ALTER TABLE KEYSPACE_NAME.snapshots WITH speculative_retry = '95p';
         UPDATE KEYSPACE_NAME.settings SET value = '6' WHERE name = 'schema-version';
-        UPDATE KEYSPACE_NAME.settings SET value = '10' WHERE name = 'partition-size'""");
+        UPDATE KEYSPACE_NAME.settings SET value = '10' WHERE name = 'partition-size'\
+        """);
     Tool.Result added = tool.run("schema", "migrate", "--yes");
     assertThat(added.err()).contains("missing: durable_states.refused_writes", "ALTER TABLE");
     assertThat(added.out()).doesNotContain("missing").contains("has schema version 6");
@@ -157,7 +159,8 @@ class NewKeyspaceTest {
     execute(
         """
         ALTER TABLE KEYSPACE_NAME.events DROP header;
-        UPDATE KEYSPACE_NAME.settings SET value = '1' WHERE name = 'schema-version'""");
+        UPDATE KEYSPACE_NAME.settings SET value = '1' WHERE name = 'schema-version'\
+        """);
     Tool.Result asked = tool.answering("no\n", "schema", "migrate");
     assertThat(asked.code()).isEqualTo(ExitCode.WRONG_USE);
     assertThat(asked.err()).contains("schema version 1", "stop all of them first");

@@ -137,14 +137,12 @@ class PrepareRestoreTest {
   static void interruptAfterDropOf(Tool tool, String table, String... options) {
     try (AllReplicas replicas = tool.connectToAllReplicas(options)) {
       RestorePreparation preparation = new RestorePreparation(replicas);
-      assertThatThrownBy(
-              () ->
-                  preparation.run(
-                      step -> {
-                        if (step.equals("Dropped " + table)) {
-                          throw new CancellationException();
-                        }
-                      }))
+      assertThatThrownBy(() ->
+              preparation.run(step -> {
+                if (step.equals("Dropped " + table)) {
+                  throw new CancellationException();
+                }
+              }))
           .isInstanceOf(CancellationException.class);
     }
   }

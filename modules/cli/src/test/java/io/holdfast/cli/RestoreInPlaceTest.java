@@ -108,13 +108,12 @@ class RestoreInPlaceTest {
     try (Application application = start(TRUNCATED)) {
       List<CompletableFuture<Boolean>> emptied =
           STREAMS.subList(0, 20).stream()
-              .map(
-                  stream ->
-                      application
-                          .store()
-                          .appendBatch(AppendBatchInput.of(stream, List.of()))
-                          .thenCompose(claimed -> application.store().readStream(stream))
-                          .toCompletableFuture())
+              .map(stream ->
+                  application
+                      .store()
+                      .appendBatch(AppendBatchInput.of(stream, List.of()))
+                      .thenCompose(claimed -> application.store().readStream(stream))
+                      .toCompletableFuture())
               .map(read -> read.handle((all, failure) -> all != null && all.events().isEmpty()))
               .toList();
       await("a restored stream that is deleted again")

@@ -143,12 +143,10 @@ class StoreLockTest {
     try (KeyspaceReader keyspace = tool.open();
         StoppedNodes locked =
             StoppedNodes.lock(ExclusiveUse.of(keyspace), "repair", "", told::add)) {
-      assertThatThrownBy(
-              () ->
-                  locked.run(
-                      () -> {
-                        throw new CancellationException();
-                      }))
+      assertThatThrownBy(() ->
+              locked.run(() -> {
+                throw new CancellationException();
+              }))
           .isInstanceOf(CancellationException.class);
     }
     assertThat(told).singleElement().asString().contains("stays locked", "holdfast unlock");

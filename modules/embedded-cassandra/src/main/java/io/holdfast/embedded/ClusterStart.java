@@ -65,12 +65,11 @@ final class ClusterStart {
   }
 
   private Future<EmbeddedCassandra> submit(NodeSettings settings) {
-    return executor.submit(
-        () -> {
-          EmbeddedCassandra node = EmbeddedCassandra.start(settings);
-          started.add(node);
-          return node;
-        });
+    return executor.submit(() -> {
+      EmbeddedCassandra node = EmbeddedCassandra.start(settings);
+      started.add(node);
+      return node;
+    });
   }
 
   /**

@@ -281,11 +281,10 @@ public final class EmbeddedCassandra implements AutoCloseable {
         throw new EmbeddedCassandraException(Reason.WRONG_STATE, this + " is closed");
       }
       NodeProcess started = launchUntilItAnswers();
-      started.onDeath(
-          status -> {
-            log.error(launcher.describeDeath(status));
-            death.complete(status);
-          });
+      started.onDeath(status -> {
+        log.error(launcher.describeDeath(status));
+        death.complete(status);
+      });
     } finally {
       lifecycle.unlock();
     }

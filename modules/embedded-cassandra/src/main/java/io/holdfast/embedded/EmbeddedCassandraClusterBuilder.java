@@ -179,11 +179,10 @@ public final class EmbeddedCassandraClusterBuilder {
     node.cqlPort(ports.cql()).storagePort(ports.storage());
     List<NodeSettings> settings =
         IntStream.range(0, nodes)
-            .mapToObj(
-                index ->
-                    node.datacenter(datacenters.get(index % datacenters.size()))
-                        .rack("rack" + (hasRackPerNode ? index + 1 : 1))
-                        .settings(addresses.get(index), new Ring(index, broadcast), folder(index)))
+            .mapToObj(index ->
+                node.datacenter(datacenters.get(index % datacenters.size()))
+                    .rack("rack" + (hasRackPerNode ? index + 1 : 1))
+                    .settings(addresses.get(index), new Ring(index, broadcast), folder(index)))
             .toList();
     EmbeddedCassandraCluster cluster = new EmbeddedCassandraCluster(ClusterStart.run(settings));
     try {

@@ -91,12 +91,11 @@ record JavaInstallation(Path home, int feature) {
     String version =
         versionInReleaseFile(home)
             .or(() -> versionInBanner(executable))
-            .orElseThrow(
-                () ->
-                    new EmbeddedCassandraException(
-                        Reason.UNSUITABLE_JAVA,
-                        "Cannot tell the version of the Java at %s (%s). %s"
-                            .formatted(home, source, REMEDY)));
+            .orElseThrow(() ->
+                new EmbeddedCassandraException(
+                    Reason.UNSUITABLE_JAVA,
+                    "Cannot tell the version of the Java at %s (%s). %s"
+                        .formatted(home, source, REMEDY)));
     int feature = feature(version);
     if (feature < PREFERRED && feature != 11) {
       throw new EmbeddedCassandraException(

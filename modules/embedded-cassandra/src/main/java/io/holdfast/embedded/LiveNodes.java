@@ -43,11 +43,10 @@ final class LiveNodes {
   static void keepUntil(CompletionStage<?> end) {
     CountDownLatch ended = new CountDownLatch(1);
     AWAITED_STAGES.add(ended);
-    end.whenComplete(
-        (value, failure) -> {
-          AWAITED_STAGES.remove(ended);
-          ended.countDown();
-        });
+    end.whenComplete((value, failure) -> {
+      AWAITED_STAGES.remove(ended);
+      ended.countDown();
+    });
   }
 
   static void add(EmbeddedCassandra node) {

@@ -30,13 +30,12 @@ final class NodeProcess {
    * this thread never ends, whichever thread asks for a node.
    */
   private static final ExecutorService FORKER =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread thread = new Thread(task, "holdfast-cassandra-forker");
-            thread.setDaemon(true);
-            thread.setContextClassLoader(null);
-            return thread;
-          });
+      Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "holdfast-cassandra-forker");
+        thread.setDaemon(true);
+        thread.setContextClassLoader(null);
+        return thread;
+      });
 
   private final Process process;
   private volatile boolean endRequested;
@@ -98,12 +97,11 @@ final class NodeProcess {
     CompletableFuture<Void> unused =
         process
             .onExit()
-            .thenAccept(
-                ended -> {
-                  if (!endRequested) {
-                    report.accept(ended.exitValue());
-                  }
-                });
+            .thenAccept(ended -> {
+              if (!endRequested) {
+                report.accept(ended.exitValue());
+              }
+            });
   }
 
   /** Asks the node to drain and to end. Returns immediately. */

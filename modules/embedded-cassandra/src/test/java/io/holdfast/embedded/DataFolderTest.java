@@ -114,15 +114,13 @@ class DataFolderTest {
       await().until(() -> !other.isRunning());
       await().until(() -> other.onDeath().getNow(0) == 137);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(reports.list)
-                      .extracting(ILoggingEvent::getFormattedMessage)
-                      .anySatisfy(
-                          report ->
-                              assertThat(report)
-                                  .contains("127.0.0.77", "ended by itself with status 137")
-                                  .contains("End of its log")));
+          .untilAsserted(() ->
+              assertThat(reports.list)
+                  .extracting(ILoggingEvent::getFormattedMessage)
+                  .anySatisfy(report ->
+                      assertThat(report)
+                          .contains("127.0.0.77", "ended by itself with status 137")
+                          .contains("End of its log")));
       assertThat(ProcessHandle.of(pid)).isEmpty();
       assertThatThrownBy(other::pause)
           .isInstanceOfSatisfying(

@@ -115,14 +115,13 @@ class EmbeddedCassandraClusterTest {
       CompletableFuture<Void> replaced = CompletableFuture.runAsync(node::replace);
       Set<Long> starts = new HashSet<>();
       await()
-          .until(
-              () -> {
-                if (node.isRunning()) {
-                  starts.add(node.pid());
-                }
-                starts.remove(former);
-                return starts.size() == 2 || replaced.isDone();
-              });
+          .until(() -> {
+            if (node.isRunning()) {
+              starts.add(node.pid());
+            }
+            starts.remove(former);
+            return starts.size() == 2 || replaced.isDone();
+          });
       cluster.node(0).resume();
       await().until(replaced::isDone);
       assertThat(replaced).isCompleted();

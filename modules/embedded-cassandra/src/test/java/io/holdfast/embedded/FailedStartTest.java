@@ -19,12 +19,11 @@ class FailedStartTest {
   @Test
   void startThatTakesTooLongLeavesNoProcessBehind() {
     Set<Long> before = children();
-    assertThatThrownBy(
-            () ->
-                EmbeddedCassandra.builder()
-                    .dataFolder(folder)
-                    .startTimeout(Duration.ofMillis(1))
-                    .start())
+    assertThatThrownBy(() ->
+            EmbeddedCassandra.builder()
+                .dataFolder(folder)
+                .startTimeout(Duration.ofMillis(1))
+                .start())
         .isInstanceOfSatisfying(
             EmbeddedCassandraException.class, e -> assertThat(e.reason()).isEqualTo(Reason.TIMEOUT))
         .hasMessageContaining("startTimeout");

@@ -91,11 +91,10 @@ class ParentDeathTest {
   private List<ProcessHandle> awaitNodes(Process parent) throws IOException {
     Path pids = folder.resolve("pids");
     await()
-        .failFast(
-            () ->
-                assertThat(parent.isAlive() || Files.exists(pids))
-                    .withFailMessage(() -> "The parent failed: " + output())
-                    .isTrue())
+        .failFast(() ->
+            assertThat(parent.isAlive() || Files.exists(pids))
+                .withFailMessage(() -> "The parent failed: " + output())
+                .isTrue())
         .until(() -> Files.exists(pids));
     List<ProcessHandle> nodes =
         Files.readAllLines(pids).stream()

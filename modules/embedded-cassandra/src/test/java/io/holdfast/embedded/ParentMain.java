@@ -21,13 +21,12 @@ final class ParentMain {
     List<EmbeddedCassandra> nodes = new ArrayList<>();
     // From a thread that ends: the nodes must not end with it.
     Thread starter =
-        new Thread(
-            () -> {
-              for (String address : List.of(arguments).subList(2, arguments.length)) {
-                nodes.add(
-                    EmbeddedCassandra.builder().address(address).heap("512m").disposable().start());
-              }
-            });
+        new Thread(() -> {
+          for (String address : List.of(arguments).subList(2, arguments.length)) {
+            nodes.add(
+                EmbeddedCassandra.builder().address(address).heap("512m").disposable().start());
+          }
+        });
     starter.start();
     starter.join();
 

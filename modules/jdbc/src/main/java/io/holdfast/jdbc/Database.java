@@ -165,12 +165,11 @@ final class Database {
    * from its offset without their rows. With no parked events, for example, it would skip those.
    */
   private void createTables(boolean rebuilds) throws Exception {
-    write(
-        transaction -> {
-          if (transaction.ledger().dialect().hasRestoreSession()) {
-            throw LedgerSchema.restoring();
-          }
-        });
+    write(transaction -> {
+      if (transaction.ledger().dialect().hasRestoreSession()) {
+        throw LedgerSchema.restoring();
+      }
+    });
     List<String> users = readModelsWithOffsets();
     boolean hasOwnOffsets = rebuilds && users.remove(LedgerSchema.key(definition.name()));
     boolean losesRows = hasOwnOffsets && reportsMissingTable();

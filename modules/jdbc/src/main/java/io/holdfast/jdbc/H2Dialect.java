@@ -21,7 +21,8 @@ final class H2Dialect extends Dialect {
       FROM information_schema.columns JOIN (%s) ledger ON LOWER(table_name) = name
       WHERE table_schema = ?
         AND (LOWER(column_name) IN ('read_model', 'stream_key') AND UPPER(data_type) = 'VARCHAR_IGNORECASE'
-          OR LOWER(column_name) = text_column AND character_maximum_length <= %s)"""
+          OR LOWER(column_name) = text_column AND character_maximum_length <= %s)\
+      """
           .formatted(LedgerSchema.TABLES_AS_ROWS, LedgerSchema.MIN_TEXT_LENGTH);
 
   private static final String SCHEMA =

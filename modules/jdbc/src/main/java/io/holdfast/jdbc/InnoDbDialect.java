@@ -54,7 +54,8 @@ abstract class InnoDbDialect extends Dialect {
   private static final String CREATION_TIMES =
       """
       SELECT table_name, UNIX_TIMESTAMP(create_time) FROM information_schema.tables WHERE table_schema = ?
-        AND table_name IN ('%s', 'holdfast_offsets', 'holdfast_streams', 'holdfast_batches', 'holdfast_parked')"""
+        AND table_name IN ('%s', 'holdfast_offsets', 'holdfast_streams', 'holdfast_batches', 'holdfast_parked')\
+      """
           .formatted(LedgerSchema.FIRST_TABLE);
 
   /**
@@ -76,7 +77,8 @@ abstract class InnoDbDialect extends Dialect {
       UNION ALL
       SELECT CONCAT('ALTER TABLE ', name, ' ADD PRIMARY KEY (', key_columns, ')') FROM (%1$s) ledger
       WHERE name NOT IN (SELECT table_name FROM information_schema.statistics
-        WHERE table_schema = ? AND non_unique = 0)"""
+        WHERE table_schema = ? AND non_unique = 0)\
+      """
           .formatted(LedgerSchema.TABLES_AS_ROWS, LedgerSchema.MIN_TEXT_LENGTH);
 
   /** Tables that no release has created, and no upgrade alters: they lack InnoDB or a key. */
@@ -86,7 +88,8 @@ abstract class InnoDbDialect extends Dialect {
       WHERE name NOT IN (SELECT table_name FROM information_schema.tables
           WHERE table_schema = ? AND engine = 'InnoDB')
         OR name NOT IN (SELECT table_name FROM information_schema.statistics
-          WHERE table_schema = ? AND non_unique = 0)"""
+          WHERE table_schema = ? AND non_unique = 0)\
+      """
           .formatted(LedgerSchema.TABLES_AS_ROWS);
 
   /**

@@ -293,14 +293,13 @@ record Ledger(Dialect dialect, String name) {
     Set<String> known = versions(versions.keySet()).keySet();
     List<List<?>> changed = new ArrayList<>();
     List<List<?>> added = new ArrayList<>();
-    versions.forEach(
-        (stream, version) -> {
-          if (known.contains(stream)) {
-            changed.add(List.of(version, name, stream));
-          } else {
-            added.add(List.of(name, stream, version));
-          }
-        });
+    versions.forEach((stream, version) -> {
+      if (known.contains(stream)) {
+        changed.add(List.of(version, name, stream));
+      } else {
+        added.add(List.of(name, stream, version));
+      }
+    });
     dialect.pipeline.updateEach(
         "UPDATE holdfast_streams SET version = ? WHERE read_model = ? AND stream_key = ?", changed);
     dialect.pipeline.updateEach(INSERT_VERSIONS + "VALUES (?, ?, ?)", added);

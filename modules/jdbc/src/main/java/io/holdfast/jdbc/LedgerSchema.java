@@ -47,14 +47,16 @@ final class LedgerSchema {
             instance_nr INT NOT NULL,
             feed_offset TEXT /*! (16777215) */ NOT NULL,
             PRIMARY KEY (read_model, instance_nr))
-          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */""",
+          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */\
+          """,
           """
           CREATE TABLE IF NOT EXISTS holdfast_streams (
             read_model VARCHAR(255) NOT NULL,
             stream_key VARCHAR(255) NOT NULL,
             version BIGINT NOT NULL,
             PRIMARY KEY (stream_key, read_model))
-          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */""",
+          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */\
+          """,
           """
           CREATE TABLE IF NOT EXISTS holdfast_batches (
             read_model VARCHAR(255) NOT NULL,
@@ -63,7 +65,8 @@ final class LedgerSchema {
             instances INT NOT NULL,
             versions TEXT /*! (16777215) */ NOT NULL,
             PRIMARY KEY (read_model, id))
-          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */""",
+          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */\
+          """,
           """
           CREATE TABLE IF NOT EXISTS holdfast_parked (
             read_model VARCHAR(255) NOT NULL,
@@ -71,7 +74,8 @@ final class LedgerSchema {
             version BIGINT NOT NULL,
             encoded_stream_id TEXT /*! (16777215) */ NOT NULL,
             PRIMARY KEY (read_model, stream_key, version))
-          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */""");
+          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */\
+          """);
 
   /** The expected tables, as a query that each dialect joins with its catalog to find faults. */
   static final String TABLES_AS_ROWS =
@@ -79,7 +83,8 @@ final class LedgerSchema {
       SELECT 'holdfast_offsets' AS name, 'read_model, instance_nr' AS key_columns, 'feed_offset' AS text_column
       UNION ALL SELECT 'holdfast_streams', 'stream_key, read_model', ''
       UNION ALL SELECT 'holdfast_batches', 'read_model, id', 'versions'
-      UNION ALL SELECT 'holdfast_parked', 'read_model, stream_key, version', 'encoded_stream_id'""";
+      UNION ALL SELECT 'holdfast_parked', 'read_model, stream_key, version', 'encoded_stream_id'\
+      """;
 
   /** The room that a text column must have, for the packed versions of the largest transaction. */
   static final int MIN_TEXT_LENGTH = 3_000_000;

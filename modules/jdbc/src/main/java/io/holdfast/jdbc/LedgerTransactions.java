@@ -119,13 +119,12 @@ final class LedgerTransactions implements LedgerStore {
     database.prepare(offsetMemory.mayBegin(database));
     // Carries the contents out of the transaction. It is returned only if that commits.
     CompletableFuture<Contents> found = new CompletableFuture<>();
-    database.write(
-        transaction -> {
-          transaction.ledger().endTransactionsOfFailedOverNodes();
-          transaction.ledger().lockOffset(instance); // Waits for a rebuild in flight.
-          found.complete(offsetMemory.check(transaction.ledger()::contents));
-          new RestoreEvidence(transaction.ledger()).storeStamp();
-        });
+    database.write(transaction -> {
+      transaction.ledger().endTransactionsOfFailedOverNodes();
+      transaction.ledger().lockOffset(instance); // Waits for a rebuild in flight.
+      found.complete(offsetMemory.check(transaction.ledger()::contents));
+      new RestoreEvidence(transaction.ledger()).storeStamp();
+    });
     return found;
   }
 
@@ -150,10 +149,9 @@ final class LedgerTransactions implements LedgerStore {
     JdbcWork callback =
         connection -> definition.onErased().orElseThrow().handle(connection, subject);
     giveWayToRetry(change.instance());
-    LostRaceException.retrying(
-        () ->
-            database.batch(
-                change, shareOf(change).instances(), transaction -> transaction.call(callback)));
+    LostRaceException.retrying(() ->
+        database.batch(
+            change, shareOf(change).instances(), transaction -> transaction.call(callback)));
     return DONE;
   }
 
@@ -253,16 +251,15 @@ final class LedgerTransactions implements LedgerStore {
   @Override
   public CompletionStage<?> replay(String stream, long version, List<FeedEvent> parts)
       throws Exception {
-    database.exclusively(
-        transaction -> {
-          Ledger ledger = transaction.ledger();
-          requireUnerased(parts);
-          // The replay raises a version that an instance may have cached. Unpacking moves all rows
-          // of versions to holdfast_streams, so each instance finds its cache outdated.
-          Versions versions = Versions.unpacked(ledger, Ledger.Share.ALL);
-          new Effects(transaction, versions, /* mayHaveParked= */ true, definition.handler())
-              .replay(stream, version, parts);
-        });
+    database.exclusively(transaction -> {
+      Ledger ledger = transaction.ledger();
+      requireUnerased(parts);
+      // The replay raises a version that an instance may have cached. Unpacking moves all rows
+      // of versions to holdfast_streams, so each instance finds its cache outdated.
+      Versions versions = Versions.unpacked(ledger, Ledger.Share.ALL);
+      new Effects(transaction, versions, /* mayHaveParked= */ true, definition.handler())
+          .replay(stream, version, parts);
+    });
     return DONE;
   }
 
@@ -291,16 +288,15 @@ final class LedgerTransactions implements LedgerStore {
   private boolean runIfShareHasOffset(Ledger.Share share, List<FeedEvent> parts, Step step)
       throws Exception {
     AtomicBoolean hasOffset = new AtomicBoolean();
-    database.retry(
-        transaction -> {
-          Optional<OffsetChange> sameOffset = lockOffsetOf(share, transaction.ledger());
-          hasOffset.set(sameOffset.isPresent());
-          if (sameOffset.isPresent()) {
-            requireUnerased(parts);
-            transaction.advance(sameOffset.get());
-            afterSummary(share, step).run(transaction);
-          }
-        });
+    database.retry(transaction -> {
+      Optional<OffsetChange> sameOffset = lockOffsetOf(share, transaction.ledger());
+      hasOffset.set(sameOffset.isPresent());
+      if (sameOffset.isPresent()) {
+        requireUnerased(parts);
+        transaction.advance(sameOffset.get());
+        afterSummary(share, step).run(transaction);
+      }
+    });
     return hasOffset.get();
   }
 
@@ -320,17 +316,16 @@ final class LedgerTransactions implements LedgerStore {
   public CompletionStage<?> replaceOffsets(
       Map<Integer, String> before, Map<Integer, String> changed) throws Exception {
     database.prepare(offsetMemory.mayBegin(database));
-    database.exclusively(
-        transaction -> {
-          Ledger ledger = transaction.ledger();
-          if (!ledger.lockOffsets().equals(before)) {
-            throw new OutageException("the offsets have changed", null);
-          }
-          for (Map.Entry<Integer, String> offset : changed.entrySet()) {
-            Optional<String> former = Optional.ofNullable(before.get(offset.getKey()));
-            ledger.storeOffset(new OffsetChange(offset.getKey(), former, offset.getValue()));
-          }
-        });
+    database.exclusively(transaction -> {
+      Ledger ledger = transaction.ledger();
+      if (!ledger.lockOffsets().equals(before)) {
+        throw new OutageException("the offsets have changed", null);
+      }
+      for (Map.Entry<Integer, String> offset : changed.entrySet()) {
+        Optional<String> former = Optional.ofNullable(before.get(offset.getKey()));
+        ledger.storeOffset(new OffsetChange(offset.getKey(), former, offset.getValue()));
+      }
+    });
     return DONE;
   }
 
@@ -361,28 +356,27 @@ final class LedgerTransactions implements LedgerStore {
     boolean isComplete =
         from.map(List.of(FeedOffset.beginning(), FeedOffset.streamsFirst())::contains).orElse(true);
     boolean keepsCursors = isComplete && host.skipsEarlierErasures();
-    database.rebuild(
-        transaction -> {
-          Ledger ledger = transaction.ledger();
-          RestoreEvidence evidence = new RestoreEvidence(ledger);
-          Map<Integer, String> locked = ledger.lockOffsets();
-          if (locked.isEmpty()) {
-            // The guard against restores may trust tables without offsets: this rebuild fills them.
-            ledger.dialect().facts.restores.adopt(evidence);
-          }
-          LedgerSchema.requireRestored(ledger); // Fails during a restore.
-          List<String> offsets = Blocking.await(host.beginnings(from));
-          for (int instance = 0; instance < offsets.size(); instance++) {
-            ledger.overwriteOffset(
-                instance,
-                LedgerStore.keepingErasures(
-                    offsets.get(instance), keepsCursors ? locked.get(instance) : null));
-          }
-          transaction.call(clear);
-          // Removes the parked events from Cassandra. Fails if the number of instances changes.
-          Blocking.await(host.rebuilding(offsets.size(), ledger.contents().parked()));
-          ledger.forgetEvents();
-          evidence.storeStamp();
-        });
+    database.rebuild(transaction -> {
+      Ledger ledger = transaction.ledger();
+      RestoreEvidence evidence = new RestoreEvidence(ledger);
+      Map<Integer, String> locked = ledger.lockOffsets();
+      if (locked.isEmpty()) {
+        // The guard against restores may trust tables without offsets: this rebuild fills them.
+        ledger.dialect().facts.restores.adopt(evidence);
+      }
+      LedgerSchema.requireRestored(ledger); // Fails during a restore.
+      List<String> offsets = Blocking.await(host.beginnings(from));
+      for (int instance = 0; instance < offsets.size(); instance++) {
+        ledger.overwriteOffset(
+            instance,
+            LedgerStore.keepingErasures(
+                offsets.get(instance), keepsCursors ? locked.get(instance) : null));
+      }
+      transaction.call(clear);
+      // Removes the parked events from Cassandra. Fails if the number of instances changes.
+      Blocking.await(host.rebuilding(offsets.size(), ledger.contents().parked()));
+      ledger.forgetEvents();
+      evidence.storeStamp();
+    });
   }
 }

@@ -54,7 +54,8 @@ final class PostgresDialect extends Dialect {
       SELECT %s, set_config('lock_timeout', ?, true),
         pg_try_advisory_xact_lock_shared(to_regclass('holdfast_offsets')::oid::int, ?),
         current_setting('default_transaction_isolation') = 'serializable',
-        pg_try_advisory_xact_lock_shared(to_regclass('holdfast_offsets')::oid::int, ?)"""
+        pg_try_advisory_xact_lock_shared(to_regclass('holdfast_offsets')::oid::int, ?)\
+      """
           .formatted(PID_AND_START.formatted("pg_backend_pid()", "now()"));
 
   // Columns of the answer to BEGIN.
@@ -68,7 +69,8 @@ final class PostgresDialect extends Dialect {
   private static final String MISSING_KEYS =
       """
       SELECT 'ALTER TABLE ' || name || ' ADD PRIMARY KEY (' || key_columns || ')' FROM (%s) tables
-      WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = to_regclass(name) AND indisunique)"""
+      WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = to_regclass(name) AND indisunique)\
+      """
           .formatted(LedgerSchema.TABLES_AS_ROWS);
 
   /** The OID with the server's start time, because another server may have used the same OID. */
@@ -103,14 +105,16 @@ final class PostgresDialect extends Dialect {
         INSERT INTO holdfast_offsets AS former (read_model, instance_nr, feed_offset) VALUES (?, ?, '')
         ON CONFLICT (read_model, instance_nr) DO UPDATE SET feed_offset = ? WHERE former.feed_offset = ?
         RETURNING feed_offset)
-      SELECT COUNT(*) FROM changed WHERE feed_offset <> ''""";
+      SELECT COUNT(*) FROM changed WHERE feed_offset <> ''\
+      """;
 
   /** Selects a statement that widens the column, for each column of strings that is too short. */
   private static final String SHORT_TEXTS =
       """
       SELECT 'ALTER TABLE ' || name || ' ALTER ' || attname || ' TYPE TEXT' FROM (%s) tables
       JOIN pg_attribute ON attrelid = to_regclass(name) AND attname = text_column
-      WHERE atttypmod BETWEEN 0 AND %s"""
+      WHERE atttypmod BETWEEN 0 AND %s\
+      """
           .formatted(LedgerSchema.TABLES_AS_ROWS, LedgerSchema.MIN_TEXT_LENGTH);
 
   /**
@@ -138,7 +142,8 @@ final class PostgresDialect extends Dialect {
       FROM pg_stat_activity
       WHERE datname = current_database() AND backend_xid IS NOT NULL
         AND (pid IN (TABLE ours) OR backend_xid IN (SELECT xmax FROM holdfast_offsets WHERE read_model = ?))
-        AND (xact_start IS NULL OR clock_timestamp() - xact_start > ? * interval '1 ms')""";
+        AND (xact_start IS NULL OR clock_timestamp() - xact_start > ? * interval '1 ms')\
+      """;
 
   /** Ends this user's other sessions that have the second advisory lock of {@link #BEGIN}. */
   private static final String END_TRANSACTIONS =
@@ -146,7 +151,8 @@ final class PostgresDialect extends Dialect {
       SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)
       WHERE locktype = 'advisory' AND objsubid = 2
         AND classid = to_regclass('holdfast_offsets') AND objid = ?::oid
-        AND datname = current_database() AND usename = session_user AND pid <> pg_backend_pid()""";
+        AND datname = current_database() AND usename = session_user AND pid <> pg_backend_pid()\
+      """;
 
   /** PostgreSQL itself looks for each deadlock only after a second. */
   private static final int DEADLOCK_MILLIS = 200;

@@ -41,13 +41,12 @@ final class StatementTimeouts {
     boolean avoidsLocks = timedOutInstances.remove(instance);
     long lockWaitsBefore = avoidsLocks ? lockWaits.call() : 0;
     try {
-      execution.run(
-          transaction -> {
-            if (avoidsLocks) {
-              transaction.ledger().dialect().waitForNoLock();
-            }
-            work.run(transaction);
-          });
+      execution.run(transaction -> {
+        if (avoidsLocks) {
+          transaction.ledger().dialect().waitForNoLock();
+        }
+        work.run(transaction);
+      });
     } catch (Exception e) {
       if (e instanceof OutageException || !SqlFailures.isCancelled(e)) {
         throw e;

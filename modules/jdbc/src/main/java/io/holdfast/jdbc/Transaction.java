@@ -205,11 +205,10 @@ final class Transaction implements TransactionRunner.Participant {
   @Override
   public void work(Connection given) throws Exception {
     connection = given;
-    runAndBlame(
-        used -> {
-          begin(used);
-          work.run(this);
-        });
+    runAndBlame(used -> {
+      begin(used);
+      work.run(this);
+    });
   }
 
   /**

@@ -135,25 +135,23 @@ final class Versions {
     }
     ledger
         .versions(unknownByKey.keySet())
-        .forEach(
-            (key, version) ->
-                found.put(
-                    requireNonNull(
-                        unknownByKey.get(key),
-                        "the column stream_key needs a case-sensitive collation"),
-                    version));
+        .forEach((key, version) ->
+            found.put(
+                requireNonNull(
+                    unknownByKey.get(key),
+                    "the column stream_key needs a case-sensitive collation"),
+                version));
     return found;
   }
 
   /** Packs versions, given by stream id, into one new row, and remembers them. */
   void store(Ledger ledger, Map<String, Long> versions) throws SQLException {
     StringBuilder batch = new StringBuilder();
-    versions.forEach(
-        (stream, version) -> {
-          String key = LedgerSchema.key(stream);
-          batch.append(key).append(' ').append(version.longValue()).append('\n');
-          packed.put(key, version);
-        });
+    versions.forEach((stream, version) -> {
+      String key = LedgerSchema.key(stream);
+      batch.append(key).append(' ').append(version.longValue()).append('\n');
+      packed.put(key, version);
+    });
     rows++;
     lastId++;
     known.putAll(versions);

@@ -155,13 +155,12 @@ final class RestoreHistory implements RestoreRule.Evidence {
     Map<String, Long> rows = dumped;
     if (isPostgres) {
       boolean isOfTool = random.nextBoolean();
-      script.add(
-          () -> {
-            create("holdfast_offsets");
-            stored = Map.of();
-            hasKeys = false;
-            hasTool = isOfTool;
-          });
+      script.add(() -> {
+        create("holdfast_offsets");
+        stored = Map.of();
+        hasKeys = false;
+        hasTool = isOfTool;
+      });
       script.add(() -> hasTool = false); // pg_restore --jobs connects anew.
       script.add(() -> hasTool = isOfTool);
       script.add(() -> stored = rows);
@@ -169,11 +168,10 @@ final class RestoreHistory implements RestoreRule.Evidence {
       script.add(() -> hasTool = false); // The application has its keys, too.
     } else {
       for (String table : INNODB_TABLES) {
-        script.add(
-            () -> {
-              create(table);
-              fill(table, Map.of());
-            });
+        script.add(() -> {
+          create(table);
+          fill(table, Map.of());
+        });
         script.add(() -> fill(table, rows));
       }
     }
@@ -257,10 +255,8 @@ final class RestoreHistory implements RestoreRule.Evidence {
     return !isPostgres
         && !has(PlantedBug.IGNORES_START_OF_SERVER)
         && tables.stamp().entrySet().stream()
-            .allMatch(
-                part ->
-                    part.getKey().equals(HoldfastStreamsKeys.SERVER)
-                        || part.getValue() <= serverStart);
+            .allMatch(part ->
+                part.getKey().equals(HoldfastStreamsKeys.SERVER) || part.getValue() <= serverStart);
   }
 
   @Override

@@ -221,11 +221,10 @@ public final class KafkaPublisher {
     EventSerializer serializer =
         requireNonNull(store, "store")
             .serializer()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "%s does not implement EventStore.serializer; add the method, or pass the store that it wraps"
-                            .formatted(store.getClass().getName())));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "%s does not implement EventStore.serializer; add the method, or pass the store that it wraps"
+                        .formatted(store.getClass().getName())));
     boolean announces = !records.erasureTopics().isEmpty();
     boolean needsSubjects = announces && records.encrypted() == EncryptedPayloads.SEND_IN_CLEAR;
     boolean trustsChanges = records.source() == null && !prefersRedacted && !announces;

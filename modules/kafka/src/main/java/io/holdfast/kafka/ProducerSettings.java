@@ -34,15 +34,14 @@ final class ProducerSettings {
               .formatted(settings.get("transactional.id")));
     }
     settings.computeIfPresent("acks", (name, acks) -> acks.toString().equals("-1") ? "all" : acks);
-    FIXED.forEach(
-        (name, value) -> {
-          Object former = settings.put(name, value);
-          if (former != null && !value.equalsIgnoreCase(former.toString().strip())) {
-            throw new IllegalArgumentException(
-                "%s is '%s', which could lose or reorder events; set it to %s, or leave it out"
-                    .formatted(name, former, value));
-          }
-        });
+    FIXED.forEach((name, value) -> {
+      Object former = settings.put(name, value);
+      if (former != null && !value.equalsIgnoreCase(former.toString().strip())) {
+        throw new IllegalArgumentException(
+            "%s is '%s', which could lose or reorder events; set it to %s, or leave it out"
+                .formatted(name, former, value));
+      }
+    });
     settings.putIfAbsent("batch.size", BATCH_BYTES);
     settings.put("key.serializer", StringSerializer.class);
     settings.put("value.serializer", ByteArraySerializer.class);

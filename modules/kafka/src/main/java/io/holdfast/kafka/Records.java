@@ -128,11 +128,10 @@ record Records(
     Map<String, @Nullable Object> entries = new HashMap<>(event.metadata().entries());
     entries
         .keySet()
-        .removeIf(
-            name ->
-                !BinaryMode.TRACE.contains(name)
-                    && !(chosen.namesDataSubject() && name.equals(EventMetadata.REDACTED))
-                    && !(chosen.payload().isEmpty() && FORMAT.contains(name)));
+        .removeIf(name ->
+            !BinaryMode.TRACE.contains(name)
+                && !(chosen.namesDataSubject() && name.equals(EventMetadata.REDACTED))
+                && !(chosen.payload().isEmpty() && FORMAT.contains(name)));
     EventMetadata metadata = new EventMetadata(null, null, null, entries);
     return chosen.namesDataSubject() ? withSubject(event, metadata) : metadata;
   }

@@ -121,11 +121,10 @@ class ChosenRecordsTest extends PublisherFixture {
             topic,
             topic
                 .publisherFrom("/shop")
-                .records(
-                    event ->
-                        List.of(
-                            KafkaRecord.of(
-                                "number", Integer.valueOf(event.payloadAs(Noted.class).text())))),
+                .records(event ->
+                    List.of(
+                        KafkaRecord.of(
+                            "number", Integer.valueOf(event.payloadAs(Noted.class).text())))),
             FailurePolicy.parkEvent());
 
     await().until(() -> dataOf(topic, "Order|7").size() == 40);

@@ -315,10 +315,8 @@ class KafkaPublisherTest extends PublisherFixture {
       List<Long> parked = policy.keepsOrder() ? List.of(2L, 3L) : List.of(2L);
       List<String> published = policy.keepsOrder() ? List.of("1") : List.of("1", "3");
       await()
-          .until(
-              () ->
-                  get(subscription.parked()).size() == parked.size()
-                      && topic.ids().containsKey("b"));
+          .until(() ->
+              get(subscription.parked()).size() == parked.size() && topic.ids().containsKey("b"));
       assertThat(get(subscription.parked()))
           .map(ParkedEvent::version)
           .containsExactlyInAnyOrderElementsOf(parked);

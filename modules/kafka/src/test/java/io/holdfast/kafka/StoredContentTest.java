@@ -283,11 +283,10 @@ class StoredContentTest extends PublisherFixture {
     topic.setMaxBytes(10_000);
     // The broker learns of the new limit a little later.
     await()
-        .until(
-            () -> {
-              get(subscription.replayParked());
-              return get(subscription.parked()).isEmpty();
-            });
+        .until(() -> {
+          get(subscription.replayParked());
+          return get(subscription.parked()).isEmpty();
+        });
 
     assertThat(dataOf(topic, "a")).containsExactly(DISCOUNTED);
   }

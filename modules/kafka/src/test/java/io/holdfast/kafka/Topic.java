@@ -122,13 +122,10 @@ record Topic(String address, String name, int partitions) {
   Map<String, List<String>> ids() {
     Map<String, List<String>> ids = new TreeMap<>();
     events()
-        .forEach(
-            (key, events) ->
-                ids.put(
-                    key,
-                    events.stream()
-                        .map(event -> (String) event.getExtension("holdfastid"))
-                        .toList()));
+        .forEach((key, events) ->
+            ids.put(
+                key,
+                events.stream().map(event -> (String) event.getExtension("holdfastid")).toList()));
     return ids;
   }
 }

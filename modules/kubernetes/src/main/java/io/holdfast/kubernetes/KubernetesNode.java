@@ -51,11 +51,10 @@ public final class KubernetesNode implements Extension {
     ManagementServer server =
         new ManagementServer(
             settings, joining, new Readiness(system, joining, conditions), new Liveness(system));
-    system.registerOnTermination(
-        () -> {
-          joining.stop();
-          server.stop();
-        });
+    system.registerOnTermination(() -> {
+      joining.stop();
+      server.stop();
+    });
     server.start();
     joining.start();
   }

@@ -72,16 +72,16 @@ class KubernetesNodeTest {
       delimiter = '|',
       textBlock =
           """
-      pekko.cluster.seed-nodes                   | ["pekko://holdfast@127.0.0.1:17355"] | remove the setting
-      pekko.remote.artery.canonical.hostname     | "0.0.0.0" | other pods reach this one at 127.0.0.1
-      pekko.actor.provider                       | "local"   | must be cluster
-      pekko.cluster.downing-provider-class       | ""        | name a provider
-      pekko.extensions | ["org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap"] | remove it
-      holdfast.kubernetes.pod-ip                 | ""        | POD_IP from status.podIP
-      holdfast.kubernetes.api-host               | ""        | turn holdfast.kubernetes.enabled off
-      holdfast.kubernetes.label-value            | "app=shop" | only the label's value
-      holdfast.kubernetes.port                   | 0         | from 1 to 65,535
-      """)
+          pekko.cluster.seed-nodes                   | ["pekko://holdfast@127.0.0.1:17355"] | remove the setting
+          pekko.remote.artery.canonical.hostname     | "0.0.0.0" | other pods reach this one at 127.0.0.1
+          pekko.actor.provider                       | "local"   | must be cluster
+          pekko.cluster.downing-provider-class       | ""        | name a provider
+          pekko.extensions | ["org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap"] | remove it
+          holdfast.kubernetes.pod-ip                 | ""        | POD_IP from status.podIP
+          holdfast.kubernetes.api-host               | ""        | turn holdfast.kubernetes.enabled off
+          holdfast.kubernetes.label-value            | "app=shop" | only the label's value
+          holdfast.kubernetes.port                   | 0         | from 1 to 65,535
+          """)
   void refusesASettingWithItsRemedy(String path, String value, String remedy) {
     String setting = path + " = " + value;
     assertThatThrownBy(() -> PodSettings.of(config("a", setting)))
@@ -152,11 +152,9 @@ class KubernetesNodeTest {
     api.refuseWith(status);
     assertThatThrownBy(() -> new ApiServer(PodSettings.of(config("a", ""))).pods("app=shop"))
         .hasMessageContaining("status " + status)
-        .satisfies(
-            failure ->
-                assertThat(
-                        Stream.of("token", "role", "busy").filter(failure.getMessage()::contains))
-                    .containsExactly(advice));
+        .satisfies(failure ->
+            assertThat(Stream.of("token", "role", "busy").filter(failure.getMessage()::contains))
+                .containsExactly(advice));
   }
 
   @Test
@@ -192,13 +190,12 @@ class KubernetesNodeTest {
     stop(crashing);
     Cluster restarted = Cluster.get(start("a", address));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(Cluster.get(survivor).state().getMembers())
-                    .hasSize(3)
-                    .allMatch(Report::isActive)
-                    .map(Member::uniqueAddress)
-                    .contains(restarted.selfUniqueAddress()));
+        .untilAsserted(() ->
+            assertThat(Cluster.get(survivor).state().getMembers())
+                .hasSize(3)
+                .allMatch(Report::isActive)
+                .map(Member::uniqueAddress)
+                .contains(restarted.selfUniqueAddress()));
   }
 
   @Test
@@ -252,14 +249,12 @@ class KubernetesNodeTest {
 
   private void awaitOneCluster() {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(systems)
-                    .allSatisfy(
-                        system ->
-                            assertThat(Cluster.get(system).state().getMembers())
-                                .hasSameSizeAs(systems)
-                                .allMatch(Report::isActive)));
+        .untilAsserted(() ->
+            assertThat(systems)
+                .allSatisfy(system ->
+                    assertThat(Cluster.get(system).state().getMembers())
+                        .hasSameSizeAs(systems)
+                        .allMatch(Report::isActive)));
   }
 
   private int port(String pod) {
@@ -303,12 +298,11 @@ class KubernetesNodeTest {
 
   private void awaitProblem(String pod, String... parts) {
     await()
-        .untilAsserted(
-            () -> {
-              HttpResponse<String> response = probe(pod, "/ready");
-              assertThat(response.body()).contains(parts);
-              assertThat(response.statusCode()).isEqualTo(503);
-            });
+        .untilAsserted(() -> {
+          HttpResponse<String> response = probe(pod, "/ready");
+          assertThat(response.body()).contains(parts);
+          assertThat(response.statusCode()).isEqualTo(503);
+        });
   }
 
   private HttpResponse<String> probe(String pod, String path) throws Exception {

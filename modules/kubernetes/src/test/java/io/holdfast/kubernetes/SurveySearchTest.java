@@ -74,9 +74,8 @@ class SurveySearchTest {
 
   private static Survey withoutClaims(Survey survey) {
     Map<String, Report> reports = new HashMap<>(survey.reports());
-    reports.replaceAll(
-        (pod, report) ->
-            new Report(report.incarnation(), false, report.mayFound(), report.members()));
+    reports.replaceAll((pod, report) ->
+        new Report(report.incarnation(), false, report.mayFound(), report.members()));
     return new Survey(survey.mayFound(), survey.earlier(), reports, survey.silent());
   }
 

@@ -46,10 +46,9 @@ record EncryptionProperties(@Nullable String masterKeyFile, @Nullable String mas
   }
 
   private static MasterKey required(ObjectProvider<MasterKey> bean) {
-    return bean.getIfAvailable(
-        () -> {
-          throw new IllegalStateException(
-              "there is a DataSubjects bean but no master key: set holdfast.spring.encryption.master-key-file or master-key-variable, or define a MasterKey bean");
-        });
+    return bean.getIfAvailable(() -> {
+      throw new IllegalStateException(
+          "there is a DataSubjects bean but no master key: set holdfast.spring.encryption.master-key-file or master-key-variable, or define a MasterKey bean");
+    });
   }
 }

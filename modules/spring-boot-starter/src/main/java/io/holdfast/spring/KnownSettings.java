@@ -40,11 +40,10 @@ final class KnownSettings {
       reference
           .getConfig(section)
           .entrySet()
-          .forEach(
-              setting ->
-                  known.add(
-                      section + "." + setting.getKey(),
-                      setting.getValue().valueType() == ConfigValueType.LIST));
+          .forEach(setting ->
+              known.add(
+                  section + "." + setting.getKey(),
+                  setting.getValue().valueType() == ConfigValueType.LIST));
     }
     for (TypedDriverOption<?> option : TypedDriverOption.builtInValues()) {
       known.add(

@@ -21,11 +21,10 @@ final class ReadModels {
         ClassUtils.isPresent(
             "org.springframework.jdbc.datasource.DataSourceUtils", context.getClassLoader());
     return context.getBeansOfType(JdbcReadModel.class).values().stream()
-        .map(
-            model ->
-                hasSpringJdbc
-                    ? model.startWith(system, SpringTransactions.of(context))
-                    : model.start(system))
+        .map(model ->
+            hasSpringJdbc
+                ? model.startWith(system, SpringTransactions.of(context))
+                : model.start(system))
         .map(JdbcReadModel::subscription)
         .toList();
   }

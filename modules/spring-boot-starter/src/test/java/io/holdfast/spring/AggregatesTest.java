@@ -76,57 +76,54 @@ class AggregatesTest {
   void injectsEachServiceByItsTypesAndKnowsTheirEvents() {
     application
         .withUserConfiguration(Counter.class, ByMethod.class, Client.class)
-        .run(
-            context -> {
-              Client client = context.getBean(Client.class);
-              assertThat(get(client.first().handle("17", 5)).state()).isEqualTo(5);
-              assertThat(get(client.second().handle("17", "milk")).state()).isEqualTo(1);
+        .run(context -> {
+          Client client = context.getBean(Client.class);
+          assertThat(get(client.first().handle("17", 5)).state()).isEqualTo(5);
+          assertThat(get(client.second().handle("17", "milk")).state()).isEqualTo(1);
 
-              EventStore store = context.getBean(EventStore.class);
-              assertThat(get(store.readLastEvent("Counter|17")).orElseThrow().payload())
-                  .isEqualTo(new Added(5));
-              assertThat(get(store.readLastEvent("Notebook|17")).orElseThrow().payload())
-                  .isEqualTo(new Noted("milk"));
-              assertThat(context.getBean("notes.commandService")).isSameAs(client.second());
-            });
+          EventStore store = context.getBean(EventStore.class);
+          assertThat(get(store.readLastEvent("Counter|17")).orElseThrow().payload())
+              .isEqualTo(new Added(5));
+          assertThat(get(store.readLastEvent("Notebook|17")).orElseThrow().payload())
+              .isEqualTo(new Noted("milk"));
+          assertThat(context.getBean("notes.commandService")).isSameAs(client.second());
+        });
   }
 
   @Test
   void joinsTheCommandsOfTwoAggregatesInATransaction() {
     application
         .withUserConfiguration(Counter.class, ByMethod.class, Client.class)
-        .run(
-            context -> {
-              Client client = context.getBean(Client.class);
-              Commands count = client.first().command("17", 5);
+        .run(context -> {
+          Client client = context.getBean(Client.class);
+          Commands count = client.first().command("17", 5);
 
-              assertThat(get(count.and(client.second().command("17", "")).tryCommit()))
-                  .isInstanceOf(CommandResult.Refused.class);
-              assertThat(get(client.first().load("17")).version()).isZero();
+          assertThat(get(count.and(client.second().command("17", "")).tryCommit()))
+              .isInstanceOf(CommandResult.Refused.class);
+          assertThat(get(client.first().load("17")).version()).isZero();
 
-              Commands both = count.and(client.second().command("17", "milk")).withId("request-1");
-              var stored = get(both.commit());
-              assertThat(stored.decided(client.first(), "17").state()).isEqualTo(5);
-              assertThat(stored.decided(client.second(), "17").state()).isEqualTo(1);
-              assertThat(stored.streams()).containsOnlyKeys("Counter|17", "Notebook|17");
-              Committed retried = get(both.tryCommit()).orThrow();
-              assertThat(retried.decided(client.first(), "17"))
-                  .isEqualTo(stored.decided(client.first(), "17"));
-              assertThat(retried.decided(client.second(), "17"))
-                  .isEqualTo(stored.decided(client.second(), "17"));
-              assertThat(get(client.first().load("17")).version()).isEqualTo(1);
-            });
+          Commands both = count.and(client.second().command("17", "milk")).withId("request-1");
+          var stored = get(both.commit());
+          assertThat(stored.decided(client.first(), "17").state()).isEqualTo(5);
+          assertThat(stored.decided(client.second(), "17").state()).isEqualTo(1);
+          assertThat(stored.streams()).containsOnlyKeys("Counter|17", "Notebook|17");
+          Committed retried = get(both.tryCommit()).orThrow();
+          assertThat(retried.decided(client.first(), "17"))
+              .isEqualTo(stored.decided(client.first(), "17"));
+          assertThat(retried.decided(client.second(), "17"))
+              .isEqualTo(stored.decided(client.second(), "17"));
+          assertThat(get(client.first().load("17")).version()).isEqualTo(1);
+        });
   }
 
   @Test
   void namesTheDependencyThatJackson3Needs() {
     application
         .withPropertyValues("holdfast.spring.json=jackson3")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("tools.jackson.core:jackson-databind"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("tools.jackson.core:jackson-databind"));
   }
 
   static class OpenEventType {
@@ -141,11 +138,10 @@ class AggregatesTest {
   void asksForASerializerIfAnEventTypeIsNotSealed() {
     application
         .withUserConfiguration(OpenEventType.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContainingAll("a bean of type EventSerializer", "not sealed"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll("a bean of type EventSerializer", "not sealed"));
   }
 
   @Test
@@ -155,13 +151,12 @@ class AggregatesTest {
         .withBean(
             EventSerializer.class,
             () -> JsonEventSerializer.lossless().register("note-taken", Noted.class).build())
-        .run(
-            context -> {
-              @SuppressWarnings("unchecked")
-              CommandService<String, Integer, Note> notes = context.getBean(CommandService.class);
-              assertThat(get(notes.handle("17", "milk")).events().get(0).type())
-                  .isEqualTo("note-taken");
-            });
+        .run(context -> {
+          @SuppressWarnings("unchecked")
+          CommandService<String, Integer, Note> notes = context.getBean(CommandService.class);
+          assertThat(get(notes.handle("17", "milk")).events().get(0).type())
+              .isEqualTo("note-taken");
+        });
   }
 
   static class SecondCounter {
@@ -176,11 +171,10 @@ class AggregatesTest {
   void refusesTwoEventTypesForOneEntityType() {
     application
         .withUserConfiguration(Counter.class, SecondCounter.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContainingAll("'Counter'", "Noted", "Added", "another entityType"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll("'Counter'", "Noted", "Added", "another entityType"));
   }
 
   static class NoDecider {
@@ -213,10 +207,9 @@ class AggregatesTest {
   void refusesABeanThatDoesNotNameItsTypes(Class<?> configuration) {
     application
         .withUserConfiguration(configuration)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContainingAll("@Aggregate 'notes'", "must be a Decider"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll("@Aggregate 'notes'", "must be a Decider"));
   }
 }

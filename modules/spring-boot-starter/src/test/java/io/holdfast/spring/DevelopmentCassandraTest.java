@@ -42,16 +42,15 @@ class DevelopmentCassandraTest {
   void storesInTheFolderAndEndsWithTheApplication() {
     List<ProcessHandle> before = ProcessHandle.current().children().toList();
     application()
-        .run(
-            context -> {
-              EventStore store = context.getBean(EventStore.class);
-              Patience.get(store.append(AppendEventInput.of("Order|17", "Noted", "text")));
+        .run(context -> {
+          EventStore store = context.getBean(EventStore.class);
+          Patience.get(store.append(AppendEventInput.of("Order|17", "Noted", "text")));
 
-              assertThat(context.getBean(CqlSession.class).execute("SELECT * FROM events").all())
-                  .hasSize(1);
-              application()
-                  .run(second -> assertThat(second).getFailure().hasMessageContaining("is in use"));
-            });
+          assertThat(context.getBean(CqlSession.class).execute("SELECT * FROM events").all())
+              .hasSize(1);
+          application()
+              .run(second -> assertThat(second).getFailure().hasMessageContaining("is in use"));
+        });
 
     assertThat(folder.resolve("embedded-cassandra/data/orders")).isNotEmptyDirectory();
     assertThat(ProcessHandle.current().children()).isSubsetOf(before);
@@ -68,11 +67,10 @@ class DevelopmentCassandraTest {
   void refusesTheSettingsOfADeployment(String property, String named) {
     application()
         .withPropertyValues(property)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContainingAll(named, "In production, remove"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll(named, "In production, remove"));
 
     assertThat(folder).isEmptyDirectory();
   }
@@ -81,11 +79,8 @@ class DevelopmentCassandraTest {
   void namesTheMissingArtifact() {
     application()
         .withClassLoader(new FilteredClassLoader("io.holdfast.embedded"))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("holdfast-embedded-cassandra"));
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContaining("holdfast-embedded-cassandra"));
   }
 
   @Test

@@ -75,16 +75,15 @@ class EncryptionPropertiesTest {
     application
         .withBean(Greetings.class)
         .withPropertyValues(PREFIX + "master-key-file=" + key)
-        .run(
-            context -> {
-              EventStore store = context.getBean(EventStore.class);
-              Blocking.await(store.append(AppendEventInput.of("a", new Greeted("7", "Ann"))));
-              Blocking.await(store.subjects().erase("7"));
+        .run(context -> {
+          EventStore store = context.getBean(EventStore.class);
+          Blocking.await(store.append(AppendEventInput.of("a", new Greeted("7", "Ann"))));
+          Blocking.await(store.subjects().erase("7"));
 
-              assertThat(Blocking.await(store.readStream("a")).events().get(0).payload())
-                  .isEqualTo(new Greeted("7", ""));
-              await().until(() -> context.getBean(Greetings.class).erased.contains("7"));
-            });
+          assertThat(Blocking.await(store.readStream("a")).events().get(0).payload())
+              .isEqualTo(new Greeted("7", ""));
+          await().until(() -> context.getBean(Greetings.class).erased.contains("7"));
+        });
   }
 
   @Test

@@ -107,21 +107,19 @@ class HoldfastAutoConfigurationTest {
   void storesAndHandlesEventsWithTheBeansOfTheApplication() {
     application
         .withUserConfiguration(Guests.class)
-        .run(
-            context -> {
-              EventStore store = context.getBean(EventStore.class);
-              for (String name : List.of("Ada", "Grace")) {
-                var appended =
-                    store.append(AppendEventInput.of("Guest|17", NewEvent.of(new Greeted(name))));
-                assertThat(appended.toCompletableFuture().join().event().timestamp()).isZero();
-              }
-              Greetings greetings = context.getBean(Greetings.class);
-              await().until(() -> greetings.handled.size() == 2);
-              assertThat(greetings.handled)
-                  .containsExactly(new Greeted("Ada"), new Greeted("Grace"));
-              assertThat(context.getBean(DurableSubscriptions.class).get("greetings").name())
-                  .isEqualTo("greetings");
-            });
+        .run(context -> {
+          EventStore store = context.getBean(EventStore.class);
+          for (String name : List.of("Ada", "Grace")) {
+            var appended =
+                store.append(AppendEventInput.of("Guest|17", NewEvent.of(new Greeted(name))));
+            assertThat(appended.toCompletableFuture().join().event().timestamp()).isZero();
+          }
+          Greetings greetings = context.getBean(Greetings.class);
+          await().until(() -> greetings.handled.size() == 2);
+          assertThat(greetings.handled).containsExactly(new Greeted("Ada"), new Greeted("Grace"));
+          assertThat(context.getBean(DurableSubscriptions.class).get("greetings").name())
+              .isEqualTo("greetings");
+        });
   }
 
   @Test
@@ -131,15 +129,14 @@ class HoldfastAutoConfigurationTest {
         .withBean(
             EventStoreCustomizer.class,
             () -> builder -> builder.idGenerator(() -> "an id of its own"))
-        .run(
-            context -> {
-              var appended =
-                  context
-                      .getBean(EventStore.class)
-                      .append(AppendEventInput.of("Guest|17", new Greeted("Ada")));
-              assertThat(appended.toCompletableFuture().join().event().id())
-                  .isEqualTo("an id of its own");
-            });
+        .run(context -> {
+          var appended =
+              context
+                  .getBean(EventStore.class)
+                  .append(AppendEventInput.of("Guest|17", new Greeted("Ada")));
+          assertThat(appended.toCompletableFuture().join().event().id())
+              .isEqualTo("an id of its own");
+        });
   }
 
   @Test
@@ -147,12 +144,11 @@ class HoldfastAutoConfigurationTest {
     application
         .withUserConfiguration(Guests.class)
         .withBean("more", Greetings.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .hasMessageContaining("two beans are the subscription 'greetings'"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContaining("two beans are the subscription 'greetings'"));
   }
 
   private record Beginning(String name, FeedOffset from) implements EventSubscription {
@@ -182,12 +178,11 @@ class HoldfastAutoConfigurationTest {
             "refused",
             EventSubscription.class,
             () -> new Beginning("refused", FeedOffset.parse("0123456789abcdef:2:1.2")))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("a subscription is not started")
-                    .hasStackTraceContaining("subscription 'refused'"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("a subscription is not started")
+                .hasStackTraceContaining("subscription 'refused'"));
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -207,11 +202,10 @@ class HoldfastAutoConfigurationTest {
   void leavesTheSystemAndTheStoreToTheApplication() {
     application
         .withUserConfiguration(Own.class)
-        .run(
-            context -> {
-              assertThat(context).hasSingleBean(EventStore.class);
-              assertThat(context.getBean(ActorSystem.class).name()).isEqualTo("own");
-            });
+        .run(context -> {
+          assertThat(context).hasSingleBean(EventStore.class);
+          assertThat(context.getBean(ActorSystem.class).name()).isEqualTo("own");
+        });
   }
 
   /** A bean that keeps the application from starting. */
@@ -236,76 +230,68 @@ class HoldfastAutoConfigurationTest {
   void endsTheActorSystemOfAnApplicationThatDoesNotStart() {
     application
         .withBean(Broken.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .isInstanceOfSatisfying(
-                        BrokenException.class,
-                        broken -> assertThat(broken.system.getWhenTerminated()).isCompleted()));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .isInstanceOfSatisfying(
+                    BrokenException.class,
+                    broken -> assertThat(broken.system.getWhenTerminated()).isCompleted()));
   }
 
   @Test
   void isBrokenWithoutItsActorSystem() {
-    application.run(
-        context -> {
-          context.getBean(ActorSystem.class).terminate();
-          ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
-          await().until(() -> availability.getLivenessState() == LivenessState.BROKEN);
-        });
+    application.run(context -> {
+      context.getBean(ActorSystem.class).terminate();
+      ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
+      await().until(() -> availability.getLivenessState() == LivenessState.BROKEN);
+    });
   }
 
   @Test
   void saysThatStoresOfTestsNeedTheTestkit() {
     application
         .withClassLoader(new FilteredClassLoader("io.holdfast.testkit"))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .hasMessageStartingWith("holdfast.spring.store = memory")
-                    .hasMessageContaining("holdfast-testkit"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageStartingWith("holdfast.spring.store = memory")
+                .hasMessageContaining("holdfast-testkit"));
   }
 
   @Test
   void hasOneHealthIndicatorThatNeedsNoOtherSession() {
-    application.run(
-        context ->
-            assertThat(context.getBeansOfType(HealthContributor.class))
-                .containsOnlyKeys("holdfastHealthIndicator")
-                .allSatisfy(
-                    (name, indicator) ->
-                        assertThat(((HealthIndicator) indicator).health().getStatus())
-                            .isEqualTo(Status.UP)));
+    application.run(context ->
+        assertThat(context.getBeansOfType(HealthContributor.class))
+            .containsOnlyKeys("holdfastHealthIndicator")
+            .allSatisfy((name, indicator) ->
+                assertThat(((HealthIndicator) indicator).health().getStatus())
+                    .isEqualTo(Status.UP)));
   }
 
   @Test
   void namesProblemsInItsHealth() {
-    application.run(
-        context -> {
-          Measurements.get(context.getBean(ActorSystem.class))
-              .report(Problem.SUBSCRIPTION_STUCK, "for 7 minutes");
-          Health health = context.getBean(HealthIndicator.class).health();
-          assertThat(health.getStatus()).isEqualTo(Status.UP);
-          assertThat(health.getDetails())
-              .containsEntry("problems", Map.of("subscription-stuck", "for 7 minutes"));
-        });
+    application.run(context -> {
+      Measurements.get(context.getBean(ActorSystem.class))
+          .report(Problem.SUBSCRIPTION_STUCK, "for 7 minutes");
+      Health health = context.getBean(HealthIndicator.class).health();
+      assertThat(health.getStatus()).isEqualTo(Status.UP);
+      assertThat(health.getDetails())
+          .containsEntry("problems", Map.of("subscription-stuck", "for 7 minutes"));
+    });
   }
 
   @Test
   void measuresAndTracesIfTheApplicationDoes() {
     ApplicationContextRunner traced =
         application.withBean(OpenTelemetry.class, OpenTelemetry::noop);
-    traced.run(
-        context -> {
-          assertThat(context).hasSingleBean(HoldfastMetrics.class);
-          assertThat(context.getBean(EventStore.class)).isInstanceOf(TracingEventStore.class);
-        });
-    application.run(
-        context ->
-            assertThat(context.getBean(EventStore.class)).isNotInstanceOf(TracingEventStore.class));
+    traced.run(context -> {
+      assertThat(context).hasSingleBean(HoldfastMetrics.class);
+      assertThat(context.getBean(EventStore.class)).isInstanceOf(TracingEventStore.class);
+    });
+    application.run(context ->
+        assertThat(context.getBean(EventStore.class)).isNotInstanceOf(TracingEventStore.class));
   }
 
   @Test
@@ -321,42 +307,39 @@ class HoldfastAutoConfigurationTest {
         .withClassLoader(
             new FilteredClassLoader(
                 "org.springframework.boot.actuate", "io.micrometer", "io.opentelemetry"))
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(EventStore.class)
-                    .doesNotHaveBean(HoldfastMetrics.class)
-                    .doesNotHaveBean(StoreDecorator.class)
-                    .doesNotHaveBean(HealthContributor.class));
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(EventStore.class)
+                .doesNotHaveBean(HoldfastMetrics.class)
+                .doesNotHaveBean(StoreDecorator.class)
+                .doesNotHaveBean(HealthContributor.class));
   }
 
   @Test
   void keepsTheStoreForTasksThatSpringWaitsFor() {
     CompletableFuture<Boolean> systemHadEnded = new CompletableFuture<>();
-    application.run(
-        context -> {
-          ActorSystem<?> system = context.getBean(ActorSystem.class);
-          ThreadPoolTaskExecutor tasks =
-              new ThreadPoolTaskExecutor() {
-                private static final long serialVersionUID = 1L;
+    application.run(context -> {
+      ActorSystem<?> system = context.getBean(ActorSystem.class);
+      ThreadPoolTaskExecutor tasks =
+          new ThreadPoolTaskExecutor() {
+            private static final long serialVersionUID = 1L;
 
-                @Override
-                public void shutdown() {
-                  systemHadEnded.complete(
-                      system.getWhenTerminated().toCompletableFuture().isDone());
-                  super.shutdown();
-                }
-              };
-          tasks.setWaitForTasksToCompleteOnShutdown(true);
-          tasks.setApplicationContext(context.getSourceApplicationContext());
-          tasks.initialize();
-          DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
-          beans.registerSingleton("tasks", tasks);
-          beans.registerDisposableBean("tasks", tasks);
-          context
-              .getSourceApplicationContext(ConfigurableApplicationContext.class)
-              .addApplicationListener(tasks);
-        });
+            @Override
+            public void shutdown() {
+              systemHadEnded.complete(system.getWhenTerminated().toCompletableFuture().isDone());
+              super.shutdown();
+            }
+          };
+      tasks.setWaitForTasksToCompleteOnShutdown(true);
+      tasks.setApplicationContext(context.getSourceApplicationContext());
+      tasks.initialize();
+      DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
+      beans.registerSingleton("tasks", tasks);
+      beans.registerDisposableBean("tasks", tasks);
+      context
+          .getSourceApplicationContext(ConfigurableApplicationContext.class)
+          .addApplicationListener(tasks);
+    });
     assertThat(systemHadEnded).isCompletedWithValue(false);
   }
 
@@ -384,12 +367,11 @@ class HoldfastAutoConfigurationTest {
     application
         .withBean(ThreadPoolTaskExecutor.class, () -> tasks)
         .withBean(EventSubscription.class, () -> slow)
-        .run(
-            context -> {
-              context.getBean(EventStore.class).append(AppendEventInput.of("s", "Noted", Map.of()));
-              await().until(begun::isDone);
-              closing.completeOnTimeout(null, 500, TimeUnit.MILLISECONDS);
-            });
+        .run(context -> {
+          context.getBean(EventStore.class).append(AppendEventInput.of("s", "Noted", Map.of()));
+          await().until(begun::isDone);
+          closing.completeOnTimeout(null, 500, TimeUnit.MILLISECONDS);
+        });
     assertThat(handled).isCompletedWithValue(null);
   }
 }

@@ -70,34 +70,32 @@ class ReadModelsTest {
             (connection, event) -> {
               int call = calls.incrementAndGet();
               jdbc.update("INSERT INTO calls VALUES (?)", call);
-              transactional.executeWithoutResult(
-                  status -> {
-                    jdbc.update("INSERT INTO calls VALUES (?)", call);
-                    if (call == 2) {
-                      status.setRollbackOnly();
-                    }
-                  });
+              transactional.executeWithoutResult(status -> {
+                jdbc.update("INSERT INTO calls VALUES (?)", call);
+                if (call == 2) {
+                  status.setRollbackOnly();
+                }
+              });
               if (call == 1) {
                 throw new IllegalStateException("not handled, on purpose");
               }
             });
     application
         .withBean(JdbcReadModel.class, () -> model)
-        .run(
-            context -> {
-              DurableSubscription subscription =
-                  context.getBean(DurableSubscriptions.class).get("greetings");
-              get(
-                  subscription.awaitHandled(
-                      get(people.append("1", new Greeted("Ada"))), Patience.LIMIT));
-              assertThat(jdbc.queryForList("SELECT nr FROM calls", Integer.class))
-                  .containsExactly(3, 3);
+        .run(context -> {
+          DurableSubscription subscription =
+              context.getBean(DurableSubscriptions.class).get("greetings");
+          get(
+              subscription.awaitHandled(
+                  get(people.append("1", new Greeted("Ada"))), Patience.LIMIT));
+          assertThat(jdbc.queryForList("SELECT nr FROM calls", Integer.class))
+              .containsExactly(3, 3);
 
-              get(model.rebuild(connection -> jdbc.update("DELETE FROM calls")));
-              get(subscription.awaitCaughtUp(Patience.LIMIT));
-              assertThat(jdbc.queryForList("SELECT nr FROM calls", Integer.class))
-                  .containsExactly(4, 4);
-            });
+          get(model.rebuild(connection -> jdbc.update("DELETE FROM calls")));
+          get(subscription.awaitCaughtUp(Patience.LIMIT));
+          assertThat(jdbc.queryForList("SELECT nr FROM calls", Integer.class))
+              .containsExactly(4, 4);
+        });
   }
 
   static class Listener {
@@ -125,15 +123,14 @@ class ReadModelsTest {
               int call = calls.incrementAndGet();
               get(events).publishEvent(event.payload());
               new TransactionTemplate(own)
-                  .executeWithoutResult(
-                      status ->
-                          TransactionSynchronizationManager.registerSynchronization(
-                              new TransactionSynchronization() {
-                                @Override
-                                public void afterCommit() {
-                                  committed.add(call);
-                                }
-                              }));
+                  .executeWithoutResult(status ->
+                      TransactionSynchronizationManager.registerSynchronization(
+                          new TransactionSynchronization() {
+                            @Override
+                            public void afterCommit() {
+                              committed.add(call);
+                            }
+                          }));
               if (call <= 3) {
                 throw new IllegalStateException("not handled, on purpose");
               }
@@ -148,22 +145,21 @@ class ReadModelsTest {
             PlatformTransactionManager.class,
             () -> new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")),
             bean -> bean.setPrimary(true))
-        .run(
-            context -> {
-              events.complete(context);
-              List<String> names = List.of("a", "b", "c", "d", "e");
-              for (String name : names) {
-                get(
-                    model
-                        .subscription()
-                        .awaitHandled(get(people.append("1", new Greeted(name))), Patience.LIMIT));
-              }
-              await().until(() -> committed.contains(8));
-              assertThat(committed).containsExactly(4, 5, 6, 7, 8);
-              await()
-                  .untilAsserted(
-                      () -> assertThat(context.getBean(Listener.class).names).isEqualTo(names));
-            });
+        .run(context -> {
+          events.complete(context);
+          List<String> names = List.of("a", "b", "c", "d", "e");
+          for (String name : names) {
+            get(
+                model
+                    .subscription()
+                    .awaitHandled(get(people.append("1", new Greeted(name))), Patience.LIMIT));
+          }
+          await().until(() -> committed.contains(8));
+          assertThat(committed).containsExactly(4, 5, 6, 7, 8);
+          await()
+              .untilAsserted(
+                  () -> assertThat(context.getBean(Listener.class).names).isEqualTo(names));
+        });
   }
 
   @Test
@@ -182,29 +178,27 @@ class ReadModelsTest {
                 jdbc.execute(calls.incrementAndGet() == 1 ? endless : "SELECT 1"));
     application
         .withBean(JdbcReadModel.class, () -> model)
-        .run(
-            context -> {
-              get(people.append("1", new Greeted("Ada")));
-              await().until(() -> !jdbc.queryForList(running, endless).isEmpty());
-              get(model.subscription().interrupt());
-              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
-              await().until(() -> jdbc.queryForList(running, endless).isEmpty());
-            });
+        .run(context -> {
+          get(people.append("1", new Greeted("Ada")));
+          await().until(() -> !jdbc.queryForList(running, endless).isEmpty());
+          get(model.subscription().interrupt());
+          get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+          await().until(() -> jdbc.queryForList(running, endless).isEmpty());
+        });
   }
 
   @Test
   void subscriptionsBelongToTheApplication() {
     application
         .withPropertyValues("spring.application.name=shop")
-        .run(
-            context ->
-                assertThat(
-                        context
-                            .getBean(ActorSystem.class)
-                            .settings()
-                            .config()
-                            .getString("holdfast.subscription.service"))
-                    .isEqualTo("shop"));
+        .run(context ->
+            assertThat(
+                    context
+                        .getBean(ActorSystem.class)
+                        .settings()
+                        .config()
+                        .getString("holdfast.subscription.service"))
+                .isEqualTo("shop"));
   }
 
   @Test
@@ -217,11 +211,10 @@ class ReadModelsTest {
                 JdbcReadModel.builder(database, "foreign")
                     .from(foreign)
                     .build(people, (connection, event) -> {}))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("a subscription is not started"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("a subscription is not started"));
   }
 
   @Test
@@ -251,15 +244,14 @@ class ReadModelsTest {
     application
         .withBean(EventSubscription.class, () -> hanging)
         .withPropertyValues("holdfast.subscription.max-attempts=1")
-        .run(
-            context -> {
-              DurableSubscription subscription =
-                  context.getBean(DurableSubscriptions.class).get("hanging");
-              get(people.append("1", new Greeted("Ada"), new Greeted("Bo")));
-              get(subscription.awaitCaughtUp(Patience.LIMIT));
-              assertThat(get(subscription.parked()))
-                  .extracting(ParkedEvent::attempts)
-                  .containsExactly(1, 0);
-            });
+        .run(context -> {
+          DurableSubscription subscription =
+              context.getBean(DurableSubscriptions.class).get("hanging");
+          get(people.append("1", new Greeted("Ada"), new Greeted("Bo")));
+          get(subscription.awaitCaughtUp(Patience.LIMIT));
+          assertThat(get(subscription.parked()))
+              .extracting(ParkedEvent::attempts)
+              .containsExactly(1, 0);
+        });
   }
 }

@@ -135,22 +135,20 @@ class SafeDefaultsTest {
   void theSettingRejectsLossAndRetriesUnlessABeanHasAPolicy(CapturedOutput output) {
     application
         .withPropertyValues(SETTING + "=true")
-        .run(
-            context -> {
-              assertThatThrownBy(() -> append(context, 1L)).isInstanceOf(RejectedException.class);
-              append(context, "milk");
-              assertThat(parked(context, "unchosen")).isEmpty();
-              assertThat(parked(context, "parking")).hasSize(1);
-            });
+        .run(context -> {
+          assertThatThrownBy(() -> append(context, 1L)).isInstanceOf(RejectedException.class);
+          append(context, "milk");
+          assertThat(parked(context, "unchosen")).isEmpty();
+          assertThat(parked(context, "parking")).hasSize(1);
+        });
     assertThat(output.getAll()).doesNotContain(SETTING);
   }
 
   @Test
   void aStoreInMemoryBelongsToTheActorSystemOfTheApplication() {
-    application.run(
-        context -> {
-          Patience.get(DurableSubscription.delete(context.getBean(EventStore.class), "parking"));
-          Patience.get(context.getBean(DurableSubscriptions.class).get("parking").stopped());
-        });
+    application.run(context -> {
+      Patience.get(DurableSubscription.delete(context.getBean(EventStore.class), "parking"));
+      Patience.get(context.getBean(DurableSubscriptions.class).get("parking").stopped());
+    });
   }
 }

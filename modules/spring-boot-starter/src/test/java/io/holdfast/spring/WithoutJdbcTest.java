@@ -28,10 +28,8 @@ class WithoutJdbcTest {
   void startsSubscriptionsWithoutTheOptionalModule() throws Exception {
     String classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(
-                entry ->
-                    !entry.matches(
-                        ".*(holdfast-jdbc|modules.jdbc|spring-jdbc|spring-orm|spring-tx).*"))
+            .filter(entry ->
+                !entry.matches(".*(holdfast-jdbc|modules.jdbc|spring-jdbc|spring-orm|spring-tx).*"))
             .collect(Collectors.joining(File.pathSeparator));
     ChildJvm child =
         ChildJvm.startSmall(
@@ -55,12 +53,11 @@ class WithoutJdbcTest {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(HoldfastAutoConfiguration.class))
         .withPropertyValues("holdfast.spring.store=memory")
-        .run(
-            context -> {
-              assertThat(context).hasSingleBean(DurableSubscriptions.class);
-              System.out.println(
-                  "started; has the module: "
-                      + ClassUtils.isPresent("io.holdfast.jdbc.JdbcReadModel", null));
-            });
+        .run(context -> {
+          assertThat(context).hasSingleBean(DurableSubscriptions.class);
+          System.out.println(
+              "started; has the module: "
+                  + ClassUtils.isPresent("io.holdfast.jdbc.JdbcReadModel", null));
+        });
   }
 }

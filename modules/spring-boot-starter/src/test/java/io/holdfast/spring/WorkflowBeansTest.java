@@ -89,30 +89,28 @@ class WorkflowBeansTest {
   void runsTheManagersWithTheServicesAndTheClockOfTheApplication() {
     application
         .withUserConfiguration(Hourly.class)
-        .run(
-            context -> {
-              EventStore store = context.getBean(EventStore.class);
-              Workflows workflows = context.getBean(Workflows.class);
-              await(store.streams("Bell", Rang.class).append("1", new Rang()));
-              for (long rung = 1; rung <= 3; rung++) {
-                await(workflows.awaitIdle(Patience.LIMIT));
-                assertThat(await(store.getStreamVersion("Bell|1"))).isEqualTo(rung);
-                context.getBean(TestClock.class).advance(Duration.ofHours(1));
-              }
-              assertThat(context).hasSingleBean(WorkflowMetrics.class);
-            });
+        .run(context -> {
+          EventStore store = context.getBean(EventStore.class);
+          Workflows workflows = context.getBean(Workflows.class);
+          await(store.streams("Bell", Rang.class).append("1", new Rang()));
+          for (long rung = 1; rung <= 3; rung++) {
+            await(workflows.awaitIdle(Patience.LIMIT));
+            assertThat(await(store.getStreamVersion("Bell|1"))).isEqualTo(rung);
+            context.getBean(TestClock.class).advance(Duration.ofHours(1));
+          }
+          assertThat(context).hasSingleBean(WorkflowMetrics.class);
+        });
   }
 
   @Test
   void knowsTheEventsOfUniqueKeysWithoutAManager() {
     application
         .withUserConfiguration(Emails.class, AggregatesTest.ByMethod.class)
-        .run(
-            context -> {
-              UniqueKeys emails = context.getBean(UniqueKeys.class);
-              await(emails.claim("ada@example.com", "1").commit());
-              assertThat(await(emails.ownerOf("ada@example.com"))).contains("1");
-              assertThat(context).doesNotHaveBean(Workflows.class);
-            });
+        .run(context -> {
+          UniqueKeys emails = context.getBean(UniqueKeys.class);
+          await(emails.claim("ada@example.com", "1").commit());
+          assertThat(await(emails.ownerOf("ada@example.com"))).contains("1");
+          assertThat(context).doesNotHaveBean(Workflows.class);
+        });
   }
 }

@@ -23,16 +23,15 @@ enum CassandraSource {
     return Arrays.stream(values())
         .filter(source -> source.toString().equals(value))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    PROPERTY
-                        + " = \""
-                        + value
-                        + "\" must be one of "
-                        + Arrays.stream(values())
-                            .map(CassandraSource::toString)
-                            .collect(Collectors.joining(", "))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                PROPERTY
+                    + " = \""
+                    + value
+                    + "\" must be one of "
+                    + Arrays.stream(values())
+                        .map(CassandraSource::toString)
+                        .collect(Collectors.joining(", "))));
   }
 
   /** The value of the property. */

@@ -95,7 +95,8 @@ class DeciderSpecificationTest {
               Closed[by=Eve]
             but got events
               Closed[by=Ann]
-            state false""");
+            state false\
+            """);
   }
 
   @Test
@@ -107,7 +108,8 @@ class DeciderSpecificationTest {
             when Close[by=Ann]
             expected state true
             but got events (none)
-            state false""");
+            state false\
+            """);
   }
 
   @Test
@@ -214,12 +216,11 @@ class DeciderSpecificationTest {
         .when("a")
         .thenEvents("a");
     evolving(
-            StatePolicy.copiedBy(
-                count -> {
-                  Count copy = new Count();
-                  copy.value = count.value;
-                  return copy;
-                }),
+            StatePolicy.copiedBy(count -> {
+              Count copy = new Count();
+              copy.value = count.value;
+              return copy;
+            }),
             Count::new,
             (count, event) -> {
               Count next = new Count();

@@ -13,11 +13,10 @@ class ReleasedTestSettingsTest {
   void noPropertyIsGone() {
     List<String> asked = new ArrayList<>();
     var unused =
-        TestSettings.from(
-            (String name) -> {
-              asked.add(name);
-              return Optional.empty();
-            });
+        TestSettings.from((String name) -> {
+          asked.add(name);
+          return Optional.empty();
+        });
     Released.named("settings").check(asked);
   }
 }

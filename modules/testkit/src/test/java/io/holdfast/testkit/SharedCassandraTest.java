@@ -18,12 +18,11 @@ class SharedCassandraTest {
 
   private final List<FakeNode> started = new CopyOnWriteArrayList<>();
   private final SharedCassandra shared =
-      new SharedCassandra(
-          settings -> {
-            FakeNode node = new FakeNode(settings.source());
-            started.add(node);
-            return node;
-          });
+      new SharedCassandra(settings -> {
+        FakeNode node = new FakeNode(settings.source());
+        started.add(node);
+        return node;
+      });
 
   @Test
   void startsOneNodeForAll() {
@@ -38,11 +37,10 @@ class SharedCassandraTest {
   @Test
   void remembersWhyItCouldNotStart() {
     SharedCassandra broken =
-        new SharedCassandra(
-            settings -> {
-              started.add(new FakeNode(settings.source()));
-              throw new IllegalArgumentException("no luck");
-            });
+        new SharedCassandra(settings -> {
+          started.add(new FakeNode(settings.source()));
+          throw new IllegalArgumentException("no luck");
+        });
     broken.configure(EMBEDDED);
 
     assertThatThrownBy(broken::node).hasMessage("no luck");

@@ -40,21 +40,20 @@ class StreamAssertTest {
 
   /** A store with one stream of these payloads, in pages. */
   private static EventStore storeWith(Object... payloads) {
-    return store(
-        options -> {
-          List<StreamDomainEvent<?>> page = new ArrayList<>();
-          long version = options.fromVersion();
-          for (; version <= payloads.length && page.size() < PAGE; version++) {
-            Object payload = payloads[(int) version - 1];
-            page.add(event(version, payload));
-          }
-          return CompletableFuture.completedFuture(
-              new ReadStreamResult(
-                  page,
-                  version <= payloads.length ? OptionalLong.of(version) : OptionalLong.empty(),
-                  new StreamInfo("s", payloads.length, 1, false, StreamMetadata.none()),
-                  version - 1));
-        });
+    return store(options -> {
+      List<StreamDomainEvent<?>> page = new ArrayList<>();
+      long version = options.fromVersion();
+      for (; version <= payloads.length && page.size() < PAGE; version++) {
+        Object payload = payloads[(int) version - 1];
+        page.add(event(version, payload));
+      }
+      return CompletableFuture.completedFuture(
+          new ReadStreamResult(
+              page,
+              version <= payloads.length ? OptionalLong.of(version) : OptionalLong.empty(),
+              new StreamInfo("s", payloads.length, 1, false, StreamMetadata.none()),
+              version - 1));
+    });
   }
 
   private static StreamDomainEvent<Object> event(long version, Object payload) {
@@ -121,10 +120,8 @@ class StreamAssertTest {
         .withMessage("stream 's' could not be read")
         .withCause(unavailable);
     assertThat(
-            message(
-                () ->
-                    assertStream(
-                        store(read -> new CompletableFuture<>()), "s", Duration.ofMillis(1))))
+            message(() ->
+                assertStream(store(read -> new CompletableFuture<>()), "s", Duration.ofMillis(1))))
         .isEqualTo("stream 's' could not be read within PT0.001S");
   }
 

@@ -134,20 +134,18 @@ public final class ProcessReader {
     return FormerMarks.readFirst(store, name)
         .thenCompose(marks -> read(id, marks))
         .thenApply(Folded::summary)
-        .thenCompose(
-            found -> {
-              boolean hasTimed = found.messages().stream().anyMatch(it -> it.due().isPresent());
-              Attempts own = attemptsOf(id::equals);
-              return own.read(hasTimed ? List.of(TimingWheel.NEAR) : List.of())
-                  .thenApply(
-                      done ->
-                          new Summary(
-                              found.streamId(),
-                              found.version(),
-                              found.ended(),
-                              found.complete(),
-                              found.messages().stream().map(it -> withAttempt(it, own)).toList()));
-            });
+        .thenCompose(found -> {
+          boolean hasTimed = found.messages().stream().anyMatch(it -> it.due().isPresent());
+          Attempts own = attemptsOf(id::equals);
+          return own.read(hasTimed ? List.of(TimingWheel.NEAR) : List.of())
+              .thenApply(done ->
+                  new Summary(
+                      found.streamId(),
+                      found.version(),
+                      found.ended(),
+                      found.complete(),
+                      found.messages().stream().map(it -> withAttempt(it, own)).toList()));
+        });
   }
 
   /** Reads the events that wait in the last 1,000 events of a process, the oldest first. */
@@ -166,21 +164,18 @@ public final class ProcessReader {
     Map<DeadlineQueued, Item> open = new ConcurrentSkipListMap<>(Attempts.ORDER);
     return all.read(TimingWheel.RINGS)
         .thenCompose(done -> FormerMarks.readFirst(store, name))
-        .thenCompose(
-            marks ->
-                Attempts.inParallel(
-                    all.entries().stream().skip(skipped).limit(limit).toList(),
-                    entry ->
-                        describe(entry, marks)
-                            .thenAccept(
-                                found ->
-                                    found.ifPresent(it -> open.put(entry, withAttempt(it, all))))))
-        .thenApply(
-            done ->
-                new Page(
-                    List.copyOf(open.values()),
-                    all.entries().size() > (long) skipped + limit,
-                    all.isComplete()));
+        .thenCompose(marks ->
+            Attempts.inParallel(
+                all.entries().stream().skip(skipped).limit(limit).toList(),
+                entry ->
+                    describe(entry, marks)
+                        .thenAccept(
+                            found -> found.ifPresent(it -> open.put(entry, withAttempt(it, all))))))
+        .thenApply(done ->
+            new Page(
+                List.copyOf(open.values()),
+                all.entries().size() > (long) skipped + limit,
+                all.isComplete()));
   }
 
   /** Empty if the deadline is done. A process that cannot be read does not hide the others. */
@@ -198,17 +193,13 @@ public final class ProcessReader {
                 Optional.empty()));
     return read(entry.processId(), marks)
         .thenApply(Folded::summary)
-        .thenApply(
-            process ->
-                process.messages().stream()
-                    .filter(it -> it.version() == entry.version() - 1 && it.refusal().isEmpty())
-                    .findFirst()
-                    .or(() -> unknown.filter(any -> !process.complete())))
-        .exceptionallyCompose(
-            failure ->
-                StageFailures.isPermanent(failure)
-                    ? completedFuture(unknown)
-                    : failedFuture(failure));
+        .thenApply(process ->
+            process.messages().stream()
+                .filter(it -> it.version() == entry.version() - 1 && it.refusal().isEmpty())
+                .findFirst()
+                .or(() -> unknown.filter(any -> !process.complete())))
+        .exceptionallyCompose(failure ->
+            StageFailures.isPermanent(failure) ? completedFuture(unknown) : failedFuture(failure));
   }
 
   private CompletionStage<Folded> read(String id, FormerMarks.Marks marks) {

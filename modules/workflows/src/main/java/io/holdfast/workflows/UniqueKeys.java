@@ -96,15 +96,14 @@ public final class UniqueKeys {
     CompletableFuture<UniqueKeys> opened = new CompletableFuture<>();
     keys.service
         .handle(SECRET_STREAM, new Change(keys.hash(""), Kind.CLAIM))
-        .whenComplete(
-            (decided, failure) -> {
-              if (failure == null) {
-                opened.complete(keys);
-              } else {
-                opened.completeExceptionally(
-                    failure instanceof UniqueKeyException ? keys.otherSecret() : failure);
-              }
-            });
+        .whenComplete((decided, failure) -> {
+          if (failure == null) {
+            opened.complete(keys);
+          } else {
+            opened.completeExceptionally(
+                failure instanceof UniqueKeyException ? keys.otherSecret() : failure);
+          }
+        });
     return opened;
   }
 
@@ -143,14 +142,13 @@ public final class UniqueKeys {
     CompletableFuture<Optional<String>> owner = new CompletableFuture<>();
     service
         .load(idOf(key))
-        .whenComplete(
-            (loaded, failure) -> {
-              if (failure == null) {
-                owner.complete(loaded.state());
-              } else {
-                owner.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((loaded, failure) -> {
+          if (failure == null) {
+            owner.complete(loaded.state());
+          } else {
+            owner.completeExceptionally(failure);
+          }
+        });
     return owner;
   }
 

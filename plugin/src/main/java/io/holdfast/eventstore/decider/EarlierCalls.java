@@ -81,12 +81,11 @@ record EarlierCalls(EventStore store, String streamId) {
         ReadStreamOptions.all().fromVersion(from).toVersion(to).limit(Folding.PAGE_EVENTS);
     return store
         .readStream(streamId, range, StreamPages.PAGE_BYTES)
-        .thenCompose(
-            page -> {
-              T after = next.apply(before, page.events());
-              return page.continueFrom().isPresent()
-                  ? fold(page.continueFrom().getAsLong(), to, after, next)
-                  : completedFuture(after);
-            });
+        .thenCompose(page -> {
+          T after = next.apply(before, page.events());
+          return page.continueFrom().isPresent()
+              ? fold(page.continueFrom().getAsLong(), to, after, next)
+              : completedFuture(after);
+        });
   }
 }

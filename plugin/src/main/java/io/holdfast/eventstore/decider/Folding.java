@@ -159,22 +159,21 @@ final class Folding<S, E> {
     }
     return destination
         .bringIntoFeed()
-        .handle(
-            (done, failure) -> {
-              Throwable cause = failure == null ? null : Stages.unwrap(failure);
-              if (cause instanceof UnknownOutcomeException) { // An empty append stores nothing.
-                throw new UnavailableException(
-                    streamId,
-                    "stream '%s' has not confirmed the state of a decision; try again"
-                        .formatted(streamId),
-                    cause);
-              } else if (cause != null && !(cause instanceof RejectedException)) {
-                throw new CompletionException(cause);
-              }
-              service.states.recordLogged(
-                  streamId, version); // Also if it is closed, or cannot be written.
-              return true;
-            });
+        .handle((done, failure) -> {
+          Throwable cause = failure == null ? null : Stages.unwrap(failure);
+          if (cause instanceof UnknownOutcomeException) { // An empty append stores nothing.
+            throw new UnavailableException(
+                streamId,
+                "stream '%s' has not confirmed the state of a decision; try again"
+                    .formatted(streamId),
+                cause);
+          } else if (cause != null && !(cause instanceof RejectedException)) {
+            throw new CompletionException(cause);
+          }
+          service.states.recordLogged(
+              streamId, version); // Also if it is closed, or cannot be written.
+          return true;
+        });
   }
 
   /** Must complete before {@link #recall}. */
@@ -223,16 +222,14 @@ final class Folding<S, E> {
     EarlierCalls calls = new EarlierCalls(store, streamId);
     return calls
         .allIds(folded, service.snapshots == null ? CommandIds.WINDOW : service.snapshots.idWindow)
-        .thenCompose(
-            ids -> {
-              if (ids.from() < folded.commandIds().from()) { // Ids before a snapshot were read.
-                folded = folded.with(ids);
-                cacheNowOrOnRelease();
-              }
-              return Stages.all(
-                  tags,
-                  tag -> calls.find(ids, tag).thenAccept(found -> earlierCalls.put(tag, found)));
-            });
+        .thenCompose(ids -> {
+          if (ids.from() < folded.commandIds().from()) { // Ids before a snapshot were read.
+            folded = folded.with(ids);
+            cacheNowOrOnRelease();
+          }
+          return Stages.all(
+              tags, tag -> calls.find(ids, tag).thenAccept(found -> earlierCalls.put(tag, found)));
+        });
   }
 
   List<StreamDomainEvent<?>> earlierCall(String tag) {
@@ -276,11 +273,10 @@ final class Folding<S, E> {
     hasSoughtSnapshot = true;
     return snapshots
         .find(store, streamId)
-        .thenCompose(
-            found -> {
-              found.map(this::asSuccessor).ifPresent(this::adoptIfNewer);
-              return readPage();
-            });
+        .thenCompose(found -> {
+          found.map(this::asSuccessor).ifPresent(this::adoptIfNewer);
+          return readPage();
+        });
   }
 
   private CompletionStage<Void> readPage() {
@@ -395,9 +391,8 @@ final class Folding<S, E> {
       EventQuery whole = folded.model().query();
       folded
           .model()
-          .forEachQuery(
-              (own, eventClass) ->
-                  new ModelTypes(store, streamId, eventClass).requireSeen(batch, own, whole));
+          .forEachQuery((own, eventClass) ->
+              new ModelTypes(store, streamId, eventClass).requireSeen(batch, own, whole));
     }
     decidedEvents += batch.size();
     return batch;

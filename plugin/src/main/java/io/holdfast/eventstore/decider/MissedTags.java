@@ -22,24 +22,23 @@ final class MissedTags {
   static void warn(
       ModelDecider<?, ?, ?> decider, DecisionModel<?> model, List<StreamDomainEvent<?>> stored) {
     String name = decider.getClass().getName();
-    model.forEachQuery(
-        (query, payloadType) -> {
-          if (stored.stream().anyMatch(event -> query.matches(event.type(), event.tags()))) {
-            return;
-          }
-          for (StreamDomainEvent<?> event : stored) {
-            if (payloadType.isInstance(event.payload())
-                && selectsType(query, event.type())
-                && WARNED.isFirst(name + " " + event.type())) {
-              LOG.warn(
-                  "{} has stored an event '{}' with the tags {}, but a model of its command selects events {}. If the next such command must see this event, use the same tags in model() and tags(). This is logged once",
-                  name,
-                  event.type(),
-                  event.tags(),
-                  query);
-            }
-          }
-        });
+    model.forEachQuery((query, payloadType) -> {
+      if (stored.stream().anyMatch(event -> query.matches(event.type(), event.tags()))) {
+        return;
+      }
+      for (StreamDomainEvent<?> event : stored) {
+        if (payloadType.isInstance(event.payload())
+            && selectsType(query, event.type())
+            && WARNED.isFirst(name + " " + event.type())) {
+          LOG.warn(
+              "{} has stored an event '{}' with the tags {}, but a model of its command selects events {}. If the next such command must see this event, use the same tags in model() and tags(). This is logged once",
+              name,
+              event.type(),
+              event.tags(),
+              query);
+        }
+      }
+    });
   }
 
   private static boolean selectsType(EventQuery query, String type) {

@@ -64,19 +64,12 @@ final class PastState<S, E> {
     return Stages.unwrapped(
         completedFuture(requireNonNull(givenId, "streamId"))
             .thenApply(service::streamId)
-            .thenCompose(
-                id ->
-                    store
-                        .getStreamInfo(id)
-                        .thenApply(
-                            stream ->
-                                new PastState<>(
-                                    store,
-                                    whole,
-                                    id,
-                                    stream,
-                                    version.orElse(stream.version()),
-                                    time)))
+            .thenCompose(id ->
+                store
+                    .getStreamInfo(id)
+                    .thenApply(stream ->
+                        new PastState<>(
+                            store, whole, id, stream, version.orElse(stream.version()), time)))
             .thenCompose(past -> past.foldFrom(Math.max(1, past.stream.firstVersion()))));
   }
 

@@ -78,11 +78,10 @@ final class SharedAppend {
     parts.add(
         outcome
             .thenAccept(AppendAllOutcome::orThrow)
-            .exceptionally(
-                failure -> {
-                  failed.accept(Stages.unwrap(failure));
-                  return null;
-                }));
+            .exceptionally(failure -> {
+              failed.accept(Stages.unwrap(failure));
+              return null;
+            }));
   }
 
   private List<NewEvent<?>> collectedFor(AppendBatchInput batch) {

@@ -59,13 +59,12 @@ final class SnapshotKeeper<S> {
   CompletionStage<Optional<FoldedState<S>>> find(EventStore store, String streamId) {
     return store
         .getStreamInfo(streamId, ReadConsistency.OWNER)
-        .thenCompose(
-            stream ->
-                mayHaveOne(stream)
-                    ? SnapshotSubjects.read(
-                            store, streamId, stream, options.name(), options.schemaVersion())
-                        .thenApply(found -> found.flatMap(this::stateOf))
-                    : completedFuture(Optional.empty()));
+        .thenCompose(stream ->
+            mayHaveOne(stream)
+                ? SnapshotSubjects.read(
+                        store, streamId, stream, options.name(), options.schemaVersion())
+                    .thenApply(found -> found.flatMap(this::stateOf))
+                : completedFuture(Optional.empty()));
   }
 
   /** A short stream has no snapshot, nor has one with a {@code maxCount} or {@code maxAge}. */
@@ -119,13 +118,12 @@ final class SnapshotKeeper<S> {
         CompletableFuture.completedFuture(state)
             .thenApply(due -> snapshot(streamId, due)) // now, before the state changes again
             .thenComposeAsync(due -> SnapshotSubjects.save(store, due), SharedThreads.workers())
-            .whenComplete(
-                (saved, failure) -> {
-                  streamsBeingSaved.remove(streamId);
-                  if (failure != null) {
-                    report(Stages.unwrap(failure));
-                  }
-                });
+            .whenComplete((saved, failure) -> {
+              streamsBeingSaved.remove(streamId);
+              if (failure != null) {
+                report(Stages.unwrap(failure));
+              }
+            });
     return true;
   }
 

@@ -75,22 +75,21 @@ record Step(
     Map<String, List<NewEvent<?>>> events = new HashMap<>();
     Set<String> tags =
         command.tag() == null ? Set.of() : CommandIds.tags(command.tag(), scope.streams().keySet());
-    decided.forEach(
-        (id, ofStream) -> {
-          Folding<?, ?> stream = scope.streams().get(id);
-          if (stream == null) {
-            throw new IllegalArgumentException(
-                "a decision has events for stream '%s', but depends only on %s; use one of these full ids, or add the stream"
-                    .formatted(id, scope.streams().keySet()));
-          } else if (!ofStream.isEmpty()) {
-            List<NewEvent<?>> batch = stream.decided(ofStream, command.metadata(), tags);
-            if (scope.streams().size() > 1) { // The first stream's store writes all batches.
-              Destination writer = scope.streams().values().iterator().next().destination;
-              stream.destination.requireEncryptedBy(writer, batch);
-            }
-            events.put(id, batch);
-          }
-        });
+    decided.forEach((id, ofStream) -> {
+      Folding<?, ?> stream = scope.streams().get(id);
+      if (stream == null) {
+        throw new IllegalArgumentException(
+            "a decision has events for stream '%s', but depends only on %s; use one of these full ids, or add the stream"
+                .formatted(id, scope.streams().keySet()));
+      } else if (!ofStream.isEmpty()) {
+        List<NewEvent<?>> batch = stream.decided(ofStream, command.metadata(), tags);
+        if (scope.streams().size() > 1) { // The first stream's store writes all batches.
+          Destination writer = scope.streams().values().iterator().next().destination;
+          stream.destination.requireEncryptedBy(writer, batch);
+        }
+        events.put(id, batch);
+      }
+    });
     return events;
   }
 }

@@ -50,11 +50,10 @@ final class StreamLock {
     return Stages.limited(
             maxWait, send(/* wanted= */ true).toCompletableFuture(), SharedThreads.workers())
         .exceptionally(late -> 0L)
-        .thenAccept(
-            reached -> {
-              version = reached;
-              grantedNanos = System.nanoTime();
-            });
+        .thenAccept(reached -> {
+          version = reached;
+          grantedNanos = System.nanoTime();
+        });
   }
 
   /**

@@ -74,12 +74,11 @@ public final class TypedSourceProvider<E>
     return storedOffset
         .get()
         .thenCompose(stored -> find(stored.map(FeedPosition::convert).orElse(from)))
-        .thenApply(
-            begin ->
-                streams
-                    .store()
-                    .subscribeAll(filter, begin)
-                    .statefulMapConcat(() -> new Envelopes(begin)::of));
+        .thenApply(begin ->
+            streams
+                .store()
+                .subscribeAll(filter, begin)
+                .statefulMapConcat(() -> new Envelopes(begin)::of));
   }
 
   /** The check knows no filter. So the source decides whether it needs any of the deleted rows. */
@@ -87,11 +86,10 @@ public final class TypedSourceProvider<E>
     return streams
         .store()
         .findOffset(offset)
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure).getCause() instanceof ExpiredOffsetException
-                    ? completedFuture(offset)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure).getCause() instanceof ExpiredOffsetException
+                ? completedFuture(offset)
+                : failedFuture(failure));
   }
 
   /** The envelopes of one run. */

@@ -58,10 +58,9 @@ public record AppendAll(List<Part> parts, ActorRef<Reply> replyTo)
     /** Whether all events are stored. If there are none: whether all streams were as expected. */
     public boolean isStored() {
       return streams.values().stream()
-          .allMatch(
-              reply ->
-                  reply instanceof StreamReply.Appended
-                      || reply instanceof StreamReply.AlreadyAppended);
+          .allMatch(reply ->
+              reply instanceof StreamReply.Appended
+                  || reply instanceof StreamReply.AlreadyAppended);
     }
   }
 
@@ -72,9 +71,8 @@ public record AppendAll(List<Part> parts, ActorRef<Reply> replyTo)
     parts = List.copyOf(requireNonNull(parts, "parts"));
     requireNonNull(replyTo, "replyTo");
     StreamLimits.checkStreams(parts.stream().map(Part::streamId).toList())
-        .ifPresent(
-            problem -> {
-              throw new IllegalArgumentException(problem);
-            });
+        .ifPresent(problem -> {
+          throw new IllegalArgumentException(problem);
+        });
   }
 }

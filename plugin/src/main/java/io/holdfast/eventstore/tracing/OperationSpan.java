@@ -39,20 +39,19 @@ final class OperationSpan {
       throw e;
     }
     CompletableFuture<T> result = new ReplyFuture<>();
-    started.whenComplete(
-        (value, failure) -> {
-          Throwable cause = failure == null ? null : Stages.unwrap(failure);
-          try {
-            if (cause == null) {
-              describe.accept(value, span);
-            } else {
-              SpanOutcome.describeFailure(span, cause);
-            }
-            span.end();
-          } finally {
-            Stages.complete(result, value, cause);
-          }
-        });
+    started.whenComplete((value, failure) -> {
+      Throwable cause = failure == null ? null : Stages.unwrap(failure);
+      try {
+        if (cause == null) {
+          describe.accept(value, span);
+        } else {
+          SpanOutcome.describeFailure(span, cause);
+        }
+        span.end();
+      } finally {
+        Stages.complete(result, value, cause);
+      }
+    });
     return result;
   }
 }

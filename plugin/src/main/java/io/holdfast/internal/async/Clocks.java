@@ -66,12 +66,11 @@ public record Clocks(
       return;
     }
     CompletionStage<Void> passed = pause(time);
-    passed.thenRun(
-        () -> {
-          if (!awaited.isDone()) {
-            action.run();
-          }
-        });
+    passed.thenRun(() -> {
+      if (!awaited.isDone()) {
+        action.run();
+      }
+    });
     // This ends the timer. A cancellation would cost an exception for each call.
     stage.handle((result, failure) -> passed.toCompletableFuture().complete(null));
   }

@@ -19,11 +19,10 @@ public final class DeferredActions {
 
   /** Like {@link #getAndRun}, for steps without a result. */
   public static void runAfter(Runnable steps) {
-    getAndRun(
-        () -> {
-          steps.run();
-          return steps; // Any result will do.
-        });
+    getAndRun(() -> {
+      steps.run();
+      return steps; // Any result will do.
+    });
   }
 
   /**

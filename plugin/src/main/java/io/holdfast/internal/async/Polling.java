@@ -26,16 +26,15 @@ public record Polling(Clocks clocks, Backoff pauses, Duration timeout, Executor 
   private <T> CompletionStage<T> until(
       Moment began, Supplier<CompletionStage<T>> read, Predicate<T> isWanted, int reads) {
     return read.get()
-        .thenCompose(
-            found -> {
-              Duration left = clocks.remaining(timeout, began);
-              if (left.isZero() || isWanted.test(found)) {
-                return completedFuture(found);
-              }
-              Duration pause = pauses.after(reads);
-              return clocks
-                  .pause(pause.compareTo(left) < 0 ? pause : left)
-                  .thenComposeAsync(passed -> until(began, read, isWanted, reads + 1), executor);
-            });
+        .thenCompose(found -> {
+          Duration left = clocks.remaining(timeout, began);
+          if (left.isZero() || isWanted.test(found)) {
+            return completedFuture(found);
+          }
+          Duration pause = pauses.after(reads);
+          return clocks
+              .pause(pause.compareTo(left) < 0 ? pause : left)
+              .thenComposeAsync(passed -> until(began, read, isWanted, reads + 1), executor);
+        });
   }
 }

@@ -40,19 +40,18 @@ public record Retrying(Clocks clocks, Backoff backoff) {
     }
     CompletableFuture.completedStage(attempt)
         .<T>thenCompose(Supplier::get)
-        .whenComplete(
-            (value, failure) -> {
-              try {
-                if (failure != null && rule.retries(number, Stages.unwrap(failure))) {
-                  clocks
-                      .pause(backoff.after(number))
-                      .thenRun(() -> run(attempt, rule, number + 1, result));
-                } else {
-                  Stages.complete(result, value, failure);
-                }
-              } catch (RuntimeException e) {
-                result.completeExceptionally(e);
-              }
-            });
+        .whenComplete((value, failure) -> {
+          try {
+            if (failure != null && rule.retries(number, Stages.unwrap(failure))) {
+              clocks
+                  .pause(backoff.after(number))
+                  .thenRun(() -> run(attempt, rule, number + 1, result));
+            } else {
+              Stages.complete(result, value, failure);
+            }
+          } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+          }
+        });
   }
 }

@@ -60,16 +60,15 @@ public final class SharedThreads {
   public static Executor withLoaderOfCaller(Executor pool) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     return task ->
-        pool.execute(
-            () -> {
-              Thread worker = Thread.currentThread();
-              worker.setContextClassLoader(loader);
-              try {
-                task.run();
-              } finally {
-                worker.setContextClassLoader(SharedThreads.class.getClassLoader());
-              }
-            });
+        pool.execute(() -> {
+          Thread worker = Thread.currentThread();
+          worker.setContextClassLoader(loader);
+          try {
+            task.run();
+          } finally {
+            worker.setContextClassLoader(SharedThreads.class.getClassLoader());
+          }
+        });
   }
 
   /** Passes a task to an executor after a delay; to the workers if that executor has ended. */

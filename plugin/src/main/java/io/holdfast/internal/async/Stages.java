@@ -55,9 +55,8 @@ public final class Stages {
   public static <T> CompletableFuture<T> translated(
       CompletionStage<T> stage, UnaryOperator<Throwable> translation) {
     CompletableFuture<T> result = new ReplyFuture<>();
-    stage.whenComplete(
-        (value, failure) ->
-            complete(result, value, failure == null ? null : translation.apply(unwrap(failure))));
+    stage.whenComplete((value, failure) ->
+        complete(result, value, failure == null ? null : translation.apply(unwrap(failure))));
     return result;
   }
 
@@ -144,12 +143,11 @@ public final class Stages {
   public static <T, R> CompletionStage<Map<T, R>> resultsByItem(
       Collection<T> items, Function<T, CompletionStage<R>> step) {
     return results(items, item -> step.apply(item).thenApply(result -> Map.entry(item, result)))
-        .thenApply(
-            entries -> {
-              Map<T, R> byItem = new LinkedHashMap<>();
-              entries.forEach(entry -> byItem.put(entry.getKey(), entry.getValue()));
-              return byItem;
-            });
+        .thenApply(entries -> {
+          Map<T, R> byItem = new LinkedHashMap<>();
+          entries.forEach(entry -> byItem.put(entry.getKey(), entry.getValue()));
+          return byItem;
+        });
   }
 
   /** Runs a step for one item after the other, until one fails. */
@@ -179,11 +177,10 @@ public final class Stages {
         item ->
             CompletableFuture.completedFuture(item) // Turns a thrown exception into a failure.
                 .thenCompose(step::apply)
-                .exceptionally(
-                    failure -> {
-                      outcome.set(CompletableFuture.failedFuture(failure));
-                      return null;
-                    });
+                .exceptionally(failure -> {
+                  outcome.set(CompletableFuture.failedFuture(failure));
+                  return null;
+                });
     return atATime(BACKGROUND_CHAINS, items, stepThatNeverFails).thenCompose(done -> outcome.get());
   }
 

@@ -300,13 +300,12 @@ final class CassandraConnection {
   /** The reason why callers wait although Cassandra answers; empty if they do not. */
   Optional<StorageException> unfinishedStart() {
     return Optional.ofNullable(runningSetup)
-        .map(
-            setup ->
-                "This node is connected to Cassandra at %s. After %s s, its start still waits for %s"
-                    .formatted(
-                        contactPoints,
-                        Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(),
-                        setup.awaited().orElse("its checks and prepared statements")))
+        .map(setup ->
+            "This node is connected to Cassandra at %s. After %s s, its start still waits for %s"
+                .formatted(
+                    contactPoints,
+                    Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(),
+                    setup.awaited().orElse("its checks and prepared statements")))
         .map(message -> new StorageException(message, Effect.NONE));
   }
 
@@ -332,15 +331,14 @@ final class CassandraConnection {
 
   private void attempt(int attempt) {
     open()
-        .whenComplete(
-            (opened, failure) -> {
-              if (failure == null) {
-                LOG.info("Connected to Cassandra, keyspace {}", settings.keyspace());
-                publish(CompletableFuture.completedFuture(opened), /* willRetry= */ false);
-              } else {
-                blocking.execute(() -> failed(attempt, plainCause(Stages.unwrap(failure))));
-              }
-            });
+        .whenComplete((opened, failure) -> {
+          if (failure == null) {
+            LOG.info("Connected to Cassandra, keyspace {}", settings.keyspace());
+            publish(CompletableFuture.completedFuture(opened), /* willRetry= */ false);
+          } else {
+            blocking.execute(() -> failed(attempt, plainCause(Stages.unwrap(failure))));
+          }
+        });
   }
 
   private Throwable plainCause(Throwable failure) {
@@ -497,20 +495,19 @@ final class CassandraConnection {
     runningSetup = attempt;
     return attempt
         .run()
-        .whenComplete(
-            (ready, failure) -> {
-              if (failure == null) {
-                makesCopies = settings.copies() && ready.version().hasCopies();
-                settingsTable = ready.settings();
-                running = attempt;
-              }
-              if (failure != null || closed) {
-                attempt.end();
-              }
-              if (failure != null) {
-                parts.fitness().startAgain();
-              }
-            });
+        .whenComplete((ready, failure) -> {
+          if (failure == null) {
+            makesCopies = settings.copies() && ready.version().hasCopies();
+            settingsTable = ready.settings();
+            running = attempt;
+          }
+          if (failure != null || closed) {
+            attempt.end();
+          }
+          if (failure != null) {
+            parts.fitness().startAgain();
+          }
+        });
   }
 
   /** Completes when no command takes this node for a running one any more. Never fails. */

@@ -206,28 +206,22 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   public CompletionStage<EventPages> eventPages(String persistenceId, EventPages.Range range) {
     return connect()
-        .thenApply(
-            tables ->
-                tables.events().read(persistenceId, range, () -> readDeletedTo(persistenceId)));
+        .thenApply(tables ->
+            tables.events().read(persistenceId, range, () -> readDeletedTo(persistenceId)));
   }
 
   /** See {@link EventOutlines#skipOlder}. */
   public CompletionStage<EventOutlines.Skipped> skipOlder(
       String id, long from, long to, long oldestMillis) {
-    return with(
-        tables ->
-            tables
-                .events()
-                .outlines()
-                .skipOlder(id, from, to, oldestMillis, () -> readDeletedTo(id)));
+    return with(tables ->
+        tables.events().outlines().skipOlder(id, from, to, oldestMillis, () -> readDeletedTo(id)));
   }
 
   public CompletionStage<EventRanges.Found> readRanges(
       List<EventRanges.StreamRange> ranges, int parallelism, long maxBytes) {
-    return with(
-        tables ->
-            new EventRanges(tables.events(), ranges, this::readDeletedTo, parallelism, maxBytes)
-                .read());
+    return with(tables ->
+        new EventRanges(tables.events(), ranges, this::readDeletedTo, parallelism, maxBytes)
+            .read());
   }
 
   /** Sizes a reader's page. {@code seen} is the size of its largest recent row, or 0 for none. */
@@ -297,9 +291,8 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   public CompletionStage<Boolean> announce(String persistenceId, Bid bid) {
     return connection
         .admission()
-        .thenCompose(
-            node ->
-                node.guardBid(() -> with(tables -> tables.streams().announce(persistenceId, bid))));
+        .thenCompose(node ->
+            node.guardBid(() -> with(tables -> tables.streams().announce(persistenceId, bid))));
   }
 
   @Override
@@ -321,9 +314,8 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public CompletionStage<RowUpdate> recordChange(
       String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch) {
-    return connection.guarded(
-        tables ->
-            tables.streams().recordChange(persistenceId, deletedTo, properties, expectedEpoch));
+    return connection.guarded(tables ->
+        tables.streams().recordChange(persistenceId, deletedTo, properties, expectedEpoch));
   }
 
   @Override
@@ -337,28 +329,26 @@ public class CassandraStorage implements FenceStorage<EventRow> {
    * because nodes of earlier releases may run, which would treat an undecided batch as committed.
    */
   public CompletionStage<Void> allowTransactions() {
-    return with(
-        tables ->
-            tables.version().hasTransactions()
-                ? completedFuture(null)
-                : failedFuture(
-                    new StorageException(
-                        "keyspace '%s' has a schema version in which no append can go to several streams. When all nodes run this build, change it as the log of this node's start says, and start the nodes again"
-                            .formatted(connection.settings().keyspace()),
-                        Effect.NONE)));
+    return with(tables ->
+        tables.version().hasTransactions()
+            ? completedFuture(null)
+            : failedFuture(
+                new StorageException(
+                    "keyspace '%s' has a schema version in which no append can go to several streams. When all nodes run this build, change it as the log of this node's start says, and start the nodes again"
+                        .formatted(connection.settings().keyspace()),
+                    Effect.NONE)));
   }
 
   @Override
   public CompletionStage<Decision> decide(UUID transaction, Decision wanted) {
     return connection
         .guarded(tables -> tables.transactions().decide(transaction, wanted))
-        .thenApply(
-            decision -> {
-              if (decision == Decision.COMMIT) {
-                connection.committed(transaction);
-              }
-              return decision;
-            });
+        .thenApply(decision -> {
+          if (decision == Decision.COMMIT) {
+            connection.committed(transaction);
+          }
+          return decision;
+        });
   }
 
   @Override
@@ -616,11 +606,10 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public CompletionStage<Void> recordUnlogged(LogEntry batch) {
     // The write of a durable state is decided instead: it is then stored, or never will be.
-    return with(
-        tables ->
-            batch.isState()
-                ? tables.durableStates().decide(batch, Use.byNode()).thenApply(decided -> null)
-                : tables.unloggedBatches().insert(batch));
+    return with(tables ->
+        batch.isState()
+            ? tables.durableStates().decide(batch, Use.byNode()).thenApply(decided -> null)
+            : tables.unloggedBatches().insert(batch));
   }
 
   @Override
@@ -691,12 +680,11 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public CompletionStage<Void> deleteEvents(
       String persistenceId, long deletedTo, long toSequenceNr, long epoch) {
-    return with(
-        tables -> {
-          CompletionStage<?> snapshotsDeleted =
-              tables.streamSnapshots().deleteTo(persistenceId, toSequenceNr);
-          return snapshotsDeleted.thenCompose(
-              done -> tables.events().deleteRange(persistenceId, deletedTo, toSequenceNr, epoch));
-        });
+    return with(tables -> {
+      CompletionStage<?> snapshotsDeleted =
+          tables.streamSnapshots().deleteTo(persistenceId, toSequenceNr);
+      return snapshotsDeleted.thenCompose(
+          done -> tables.events().deleteRange(persistenceId, deletedTo, toSequenceNr, epoch));
+    });
   }
 }

@@ -51,9 +51,8 @@ public final class DurableStateStorage {
   }
 
   public CompletionStage<PersistenceIdPages> readIds(Optional<String> firstId) {
-    return states(
-        table ->
-            completedFuture(table.readIds(firstId.orElse(null), connection.settings().pageSize())));
+    return states(table ->
+        completedFuture(table.readIds(firstId.orElse(null), connection.settings().pageSize())));
   }
 
   /**
@@ -62,15 +61,14 @@ public final class DurableStateStorage {
    */
   public CompletionStage<Void> requireLogged() {
     return StorageException.withoutEffect(connection.tables())
-        .thenCompose(
-            tables ->
-                tables.version().logsStates()
-                    ? completedFuture(null)
-                    : failedFuture(
-                        new StorageException(
-                            "keyspace '%s' has a schema version in which changes of durable states cannot be queried. When all nodes run this build, change it as the log of this node's start says, and start the nodes again"
-                                .formatted(connection.settings().keyspace()),
-                            Effect.NONE)));
+        .thenCompose(tables ->
+            tables.version().logsStates()
+                ? completedFuture(null)
+                : failedFuture(
+                    new StorageException(
+                        "keyspace '%s' has a schema version in which changes of durable states cannot be queried. When all nodes run this build, change it as the log of this node's start says, and start the nodes again"
+                            .formatted(connection.settings().keyspace()),
+                        Effect.NONE)));
   }
 
   private <T> CompletionStage<T> states(
@@ -88,14 +86,13 @@ public final class DurableStateStorage {
    *     and this write has stored nothing and never will
    */
   public CompletionStage<OptionalLong> write(DurableStateRow row, Duration timeout, WriteLog log) {
-    return connection.change(
-        () ->
-            new DurableStateWrite(
-                    row,
-                    writeId -> connection.guarded(all -> all.durableStates().write(row, writeId)),
-                    connection::isClosed,
-                    Clocks.system(),
-                    timeout)
-                .run(log));
+    return connection.change(() ->
+        new DurableStateWrite(
+                row,
+                writeId -> connection.guarded(all -> all.durableStates().write(row, writeId)),
+                connection::isClosed,
+                Clocks.system(),
+                timeout)
+            .run(log));
   }
 }

@@ -37,12 +37,11 @@ public final class EmptiedStreams {
   public CompletionStage<Void> refresh() {
     return readTruncations
         .get()
-        .thenCompose(
-            read ->
-                firstUseMicros != null || truncations.streamsRemovedMicros() == 0
-                    ? completedFuture(null)
-                    : StoreOrigin.firstUseMicros(tables.settings(), tables.storeId())
-                        .thenAccept(found -> found.ifPresent(micros -> firstUseMicros = micros)));
+        .thenCompose(read ->
+            firstUseMicros != null || truncations.streamsRemovedMicros() == 0
+                ? completedFuture(null)
+                : StoreOrigin.firstUseMicros(tables.settings(), tables.storeId())
+                    .thenAccept(found -> found.ifPresent(micros -> firstUseMicros = micros)));
   }
 
   public boolean isSuspect(LogEntry batch) {

@@ -126,23 +126,19 @@ final class LostWritesCheck {
                 sample.streams(),
                 one ->
                     lack(one)
-                        .thenApply(
-                            lack -> {
-                              lacks.put(one, lack);
-                              return lack.isEmpty() && enough.complete(null);
-                            }))
+                        .thenApply(lack -> {
+                          lacks.put(one, lack);
+                          return lack.isEmpty() && enough.complete(null);
+                        }))
             .whenComplete((done, failure) -> Stages.complete(enough, null, failure));
     return enough
-        .thenCompose(
-            found ->
-                Stages.limited(GRACE, all.copy(), SharedThreads.workers())
-                    .exceptionally(late -> null))
+        .thenCompose(found ->
+            Stages.limited(GRACE, all.copy(), SharedThreads.workers()).exceptionally(late -> null))
         // After one loss, the number of all losses decides.
-        .thenCompose(
-            waited ->
-                lacks.values().stream().anyMatch(Optional::isPresent)
-                    ? all.exceptionally(unreadable -> null)
-                    : completedFuture(null))
+        .thenCompose(waited ->
+            lacks.values().stream().anyMatch(Optional::isPresent)
+                ? all.exceptionally(unreadable -> null)
+                : completedFuture(null))
         .thenCompose(waited -> judge(sample, Map.copyOf(lacks), emptyings));
   }
 
@@ -153,31 +149,29 @@ final class LostWritesCheck {
             .filter(one -> lacks.getOrDefault(one, Optional.empty()).isPresent())
             .toList();
     return (missing.isEmpty() ? completedFuture(false) : hasGoneBack(sample, missing))
-        .thenAccept(
-            hasGoneBack -> {
-              List<Kind> kinds =
-                  hasGoneBack
-                      ? List.of(Kind.GONE_BACK)
-                      : isWidespread(missing)
-                          ? List.of(Kind.WIDESPREAD, Kind.LOST)
-                          : List.of(Kind.LOST);
-              List<Entry> losses = new ArrayList<>();
-              for (Written one : missing) {
-                String text = lacks.getOrDefault(one, Optional.empty()).orElseThrow();
-                for (Kind kind : kinds) {
-                  losses.add(
-                      new Entry(kind, one.epoch(), one.sequenceNr(), text, one.persistenceId()));
-                }
-              }
-              verdicts.addLosses(losses, emptyings);
-              for (Written one : sample.streams()) {
-                if (lacks.containsKey(one)) {
-                  unchecked.remove(one);
-                } else {
-                  postpone(one, sample);
-                }
-              }
-            });
+        .thenAccept(hasGoneBack -> {
+          List<Kind> kinds =
+              hasGoneBack
+                  ? List.of(Kind.GONE_BACK)
+                  : isWidespread(missing)
+                      ? List.of(Kind.WIDESPREAD, Kind.LOST)
+                      : List.of(Kind.LOST);
+          List<Entry> losses = new ArrayList<>();
+          for (Written one : missing) {
+            String text = lacks.getOrDefault(one, Optional.empty()).orElseThrow();
+            for (Kind kind : kinds) {
+              losses.add(new Entry(kind, one.epoch(), one.sequenceNr(), text, one.persistenceId()));
+            }
+          }
+          verdicts.addLosses(losses, emptyings);
+          for (Written one : sample.streams()) {
+            if (lacks.containsKey(one)) {
+              unchecked.remove(one);
+            } else {
+              postpone(one, sample);
+            }
+          }
+        });
   }
 
   /** The parts of a transaction count as one loss. */
@@ -201,14 +195,13 @@ final class LostWritesCheck {
     return tables
         .commitLog()
         .readAtMost(row.writer(), row.position(), /* maxRows= */ 1)
-        .thenCompose(
-            rows ->
-                rows.isEmpty() // Retention may have deleted it.
-                    ? tables
-                        .commitLog()
-                        .readBegin(row.writer())
-                        .thenApply(begin -> begin.position() <= row.position())
-                    : completedFuture(false));
+        .thenCompose(rows ->
+            rows.isEmpty() // Retention may have deleted it.
+                ? tables
+                    .commitLog()
+                    .readBegin(row.writer())
+                    .thenApply(begin -> begin.position() <= row.position())
+                : completedFuture(false));
   }
 
   /**
@@ -226,9 +219,8 @@ final class LostWritesCheck {
         .epochOf(id, written.sequenceNr())
         .thenCompose(epoch -> tables.streams().read(id).thenApply(row -> lack(written, epoch, row)))
         .thenCompose(lack -> lack.isEmpty() ? completedFuture(lack) : unlessGivenUp(written, lack))
-        .exceptionallyCompose(
-            failure ->
-                isOfOneStream(failure) ? completedFuture(Optional.empty()) : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            isOfOneStream(failure) ? completedFuture(Optional.empty()) : failedFuture(failure));
   }
 
   /** {@code accept-loss} puts a filler in the place of a lost event. */

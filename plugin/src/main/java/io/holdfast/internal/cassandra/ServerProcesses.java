@@ -37,13 +37,10 @@ record ServerProcesses(CqlSession session, String driverProfile) implements Serv
             SimpleStatement.newInstance(SELECT)
                 .setNode(node)
                 .setExecutionProfileName(driverProfile))
-        .thenApply(
-            result -> {
-              Row row = Objects.requireNonNull(result.one());
-              return new Server(
-                  String.valueOf(row.getUuid(0)),
-                  String.valueOf(row.getInetAddress(1)),
-                  row.getInt(2));
-            });
+        .thenApply(result -> {
+          Row row = Objects.requireNonNull(result.one());
+          return new Server(
+              String.valueOf(row.getUuid(0)), String.valueOf(row.getInetAddress(1)), row.getInt(2));
+        });
   }
 }

@@ -108,11 +108,10 @@ public final class StoreShutdown {
 
   private CompletionStage<Void> endLogs() {
     return Stages.all(logEnds, end -> end.get())
-        .exceptionally(
-            failure -> {
-              LOG.info("Could not end the log of this node's writer: {}", failure.toString());
-              return null;
-            });
+        .exceptionally(failure -> {
+          LOG.info("Could not end the log of this node's writer: {}", failure.toString());
+          return null;
+        });
   }
 
   /** Admits operations until it is closed, and tells when the last one has ended. Thread-safe. */

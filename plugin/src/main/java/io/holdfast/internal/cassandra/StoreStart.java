@@ -175,9 +175,8 @@ final class StoreStart {
             () ->
                 watch()
                     .beforeUse(/* isOfStream= */ false)
-                    .thenCompose(
-                        done ->
-                            NodesTable.readAddresses(prepared.unchecked(), prepared.statements())),
+                    .thenCompose(done ->
+                        NodesTable.readAddresses(prepared.unchecked(), prepared.statements())),
             new ServerProcesses(session, settings.driverProfile()),
             history,
             watch()::findWrites));

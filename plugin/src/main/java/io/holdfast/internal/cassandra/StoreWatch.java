@@ -149,25 +149,23 @@ final class StoreWatch {
     end.thenRun(reconnection.watch());
     end.thenRun(restarts.watch());
     end.thenRun(
-        keyspace.listen(
-            () -> {
-              hasSchemaChanged.set(true);
-              afterReconnection(keyspaceChecks::get)
-                  // The change may not have reached the coordinator yet.
-                  .thenRun(() -> hasSchemaChanged.set(true));
-            }));
+        keyspace.listen(() -> {
+          hasSchemaChanged.set(true);
+          afterReconnection(keyspaceChecks::get)
+              // The change may not have reached the coordinator yet.
+              .thenRun(() -> hasSchemaChanged.set(true));
+        }));
     return keyspaceChecks
         .get()
         .thenCompose(checked -> poll())
-        .thenRun(
-            () -> {
-              var system = parts.system();
-              Cancellable timer =
-                  system
-                      .scheduler()
-                      .scheduleWithFixedDelay(TICK, TICK, this::tick, system.dispatcher());
-              end.thenRun(timer::cancel);
-            });
+        .thenRun(() -> {
+          var system = parts.system();
+          Cancellable timer =
+              system
+                  .scheduler()
+                  .scheduleWithFixedDelay(TICK, TICK, this::tick, system.dispatcher());
+          end.thenRun(timer::cancel);
+        });
   }
 
   /** Looks for a truncation, because the next start could not tell that it is a new one. */
@@ -203,14 +201,13 @@ final class StoreWatch {
     }
     return verdicts
         .review()
-        .thenCompose(
-            reviewed -> {
-              if (mayLook()) {
-                return Stages.all(knownWrites(), losses::examine);
-              }
-              knownWrites().forEach(losses::postpone);
-              return completedFuture(null);
-            });
+        .thenCompose(reviewed -> {
+          if (mayLook()) {
+            return Stages.all(knownWrites(), losses::examine);
+          }
+          knownWrites().forEach(losses::postpone);
+          return completedFuture(null);
+        });
   }
 
   /** A read finds no rows in a truncated table or on new replicas, which have their own checks. */
@@ -265,17 +262,15 @@ final class StoreWatch {
     CompletionStage<Void> reviewed =
         fitness.isShutOut()
             ? completedFuture(null)
-            : before.thenCompose(
-                done ->
-                    fitness.refusal(access, name).isEmpty()
-                        ? completedFuture(null)
-                        : verdicts.review().exceptionally(failure -> null));
-    return reviewed.thenCompose(
-        done ->
-            fitness
-                .refusal(access, name)
-                .<CompletionStage<Void>>map(refusal -> failedFuture(refusal))
-                .orElse(before));
+            : before.thenCompose(done ->
+                fitness.refusal(access, name).isEmpty()
+                    ? completedFuture(null)
+                    : verdicts.review().exceptionally(failure -> null));
+    return reviewed.thenCompose(done ->
+        fitness
+            .refusal(access, name)
+            .<CompletionStage<Void>>map(refusal -> failedFuture(refusal))
+            .orElse(before));
   }
 
   private void tick() {
@@ -313,11 +308,8 @@ final class StoreWatch {
   private CompletionStage<Void> poll() {
     return verdicts
         .review()
-        .thenCompose(
-            reviewed ->
-                mayLook()
-                    ? lossPolls.get().exceptionally(unreadable -> null)
-                    : completedFuture(null));
+        .thenCompose(reviewed ->
+            mayLook() ? lossPolls.get().exceptionally(unreadable -> null) : completedFuture(null));
   }
 
   private CompletionStage<Void> checkKeyspace() {

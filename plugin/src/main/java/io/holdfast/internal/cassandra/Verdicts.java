@@ -150,11 +150,10 @@ final class Verdicts {
   synchronized boolean isAccepted(Written written) {
     return recorded != null
         && recorded.stream()
-            .anyMatch(
-                one ->
-                    one.kind() == Kind.ACCEPTED
-                        && one.subject().equals(written.persistenceId())
-                        && one.epoch() > written.epoch());
+            .anyMatch(one ->
+                one.kind() == Kind.ACCEPTED
+                    && one.subject().equals(written.persistenceId())
+                    && one.epoch() > written.epoch());
   }
 
   /** Only reads them. The next review judges the new ones. */
@@ -212,13 +211,12 @@ final class Verdicts {
     }
     return truncations
         .readEmpty()
-        .thenCompose(
-            empty -> {
-              emptied.addAll(empty);
-              return emptied.containsAll(Truncations.OF_STREAMS)
-                  ? beginAnew(empty)
-                  : completedFuture(null);
-            })
+        .thenCompose(empty -> {
+          emptied.addAll(empty);
+          return emptied.containsAll(Truncations.OF_STREAMS)
+              ? beginAnew(empty)
+              : completedFuture(null);
+        })
         .whenComplete((done, failure) -> judgeAgainAfter(failure));
   }
 
@@ -243,14 +241,12 @@ final class Verdicts {
 
   private CompletionStage<Void> remove(Predicate<Entry> ended) {
     return (record == null ? CompletableFuture.<Void>completedFuture(null) : record.remove(ended))
-        .thenRun(
-            () -> {
-              synchronized (this) {
-                own.removeIf(ended);
-                recorded =
-                    recorded == null ? null : recorded.stream().filter(ended.negate()).toList();
-              }
-            });
+        .thenRun(() -> {
+          synchronized (this) {
+            own.removeIf(ended);
+            recorded = recorded == null ? null : recorded.stream().filter(ended.negate()).toList();
+          }
+        });
   }
 
   private CompletionStage<Void> store() {
@@ -295,14 +291,11 @@ final class Verdicts {
     Map<String, String> named = new TreeMap<>();
     evidence()
         .filter(one -> kinds.contains(one.kind()))
-        .forEach(
-            one ->
-                named.putIfAbsent(
-                    one.subject(),
-                    (one.isLoss()
-                            ? "stream '" + one.subject() + "' "
-                            : "table " + one.subject() + " ")
-                        + one.finding()));
+        .forEach(one ->
+            named.putIfAbsent(
+                one.subject(),
+                (one.isLoss() ? "stream '" + one.subject() + "' " : "table " + one.subject() + " ")
+                    + one.finding()));
     String list = named.values().stream().limit(MAX_NAMED).collect(joining("; "));
     if (named.size() > MAX_NAMED) {
       list +=

@@ -37,13 +37,12 @@ public final class ClassTypes {
     for (String type : types) {
       if (isPlaceholder(type)) {
         String className = type.substring(PREFIX.length());
-        classes.forEach(
-            (name, registered) -> {
-              if (isSubtype(registered, className)) {
-                names.remove(type);
-                names.add(name);
-              }
-            });
+        classes.forEach((name, registered) -> {
+          if (isSubtype(registered, className)) {
+            names.remove(type);
+            names.add(name);
+          }
+        });
       }
     }
     return names;

@@ -44,19 +44,17 @@ final class AppendAllActor {
   }
 
   private Behavior<AppendAll> behavior() {
-    return Behaviors.receive(
-        (context, append) -> {
-          Map<String, StreamReply.ToAppend> rejected = rejected(append);
-          if (rejected.isEmpty()) {
-            sendInTurn(append)
-                .whenComplete(
-                    (replies, failure) ->
-                        reply(append, failure == null ? replies : unknown(append, failure)));
-          } else {
-            reply(append, rejected);
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receive((context, append) -> {
+      Map<String, StreamReply.ToAppend> rejected = rejected(append);
+      if (rejected.isEmpty()) {
+        sendInTurn(append)
+            .whenComplete((replies, failure) ->
+                reply(append, failure == null ? replies : unknown(append, failure)));
+      } else {
+        reply(append, rejected);
+      }
+      return Behaviors.same();
+    });
   }
 
   private CompletionStage<Map<String, StreamReply.ToAppend>> sendInTurn(AppendAll append) {
@@ -74,17 +72,15 @@ final class AppendAllActor {
   private CompletionStage<Map<String, StreamReply.ToAppend>> send(AppendAll append, int tries) {
     return streams
         .appendAll(append.parts(), UUID.randomUUID(), /* freshIds= */ false, new Call())
-        .exceptionallyCompose(
-            failure -> {
-              if (!(Stages.unwrap(failure) instanceof ReroutedException moved)) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              return tries > 1
-                  ? send(append, tries - 1)
-                  : CompletableFuture.completedFuture(
-                      toAll(
-                          append, new StreamReply.Unavailable(moved.getMessage() + "; try again")));
-            });
+        .exceptionallyCompose(failure -> {
+          if (!(Stages.unwrap(failure) instanceof ReroutedException moved)) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          return tries > 1
+              ? send(append, tries - 1)
+              : CompletableFuture.completedFuture(
+                  toAll(append, new StreamReply.Unavailable(moved.getMessage() + "; try again")));
+        });
   }
 
   private static void reply(AppendAll append, Map<String, StreamReply.ToAppend> replies) {

@@ -84,11 +84,10 @@ public final class CallQueue {
       } catch (RuntimeException e) {
         answer = failedFuture(e);
       }
-      answer.whenComplete(
-          (value, failure) -> {
-            end(this);
-            Stages.complete(result, value, failure);
-          });
+      answer.whenComplete((value, failure) -> {
+        end(this);
+        Stages.complete(result, value, failure);
+      });
     }
   }
 

@@ -128,9 +128,8 @@ record PendingAppend(
     return limits
         .checkExpectedVersion(expectedVersion)
         .or(() -> limits.checkNamesAndSizes(events))
-        .or(
-            () ->
-                events.stream().flatMap(event -> ContentChecks.ofRaw(event).stream()).findFirst());
+        .or(() ->
+            events.stream().flatMap(event -> ContentChecks.ofRaw(event).stream()).findFirst());
   }
 
   @Override

@@ -69,10 +69,8 @@ public class ReadOnlyStreams implements Streams {
   public CompletionStage<StreamReply.ToGetInfo> info(String streamId, ReadConsistency consistency) {
     return reader
         .extent(streamId)
-        .thenApply(
-            stream ->
-                StreamProperties.of(stream.properties())
-                    .info(stream.version(), stream.deletedTo()));
+        .thenApply(stream ->
+            StreamProperties.of(stream.properties()).info(stream.version(), stream.deletedTo()));
   }
 
   @Override

@@ -45,9 +45,8 @@ final class RecentIds {
       events.remove(id);
       events.put(id, event);
     }
-    forgetWhile(
-        oldest ->
-            window.excludes(version - oldest.version(), oldest.timestampMillis(), timestampMillis));
+    forgetWhile(oldest ->
+        window.excludes(version - oldest.version(), oldest.timestampMillis(), timestampMillis));
   }
 
   /** Removes events up to a version, because they were deleted. */

@@ -133,9 +133,8 @@ public final class ShardedStreams implements Streams {
       List<Part> parts, UUID transaction, boolean freshIds, Call call) {
     TransactionAccess transactionAccess = new TransactionAccess(nowIfFresh(freshIds), call);
     return awaitTables()
-        .thenCompose(
-            done ->
-                new StreamTransaction(transactionAccess, parts, transaction, attemptTimeout).run())
+        .thenCompose(done ->
+            new StreamTransaction(transactionAccess, parts, transaction, attemptTimeout).run())
         .thenCompose(transactionAccess::unlessRerouted);
   }
 
@@ -214,14 +213,13 @@ public final class ShardedStreams implements Streams {
                   lateReply -> transaction.ifPresent(id -> release(id, lateReply)),
                   reservedTo),
               timeout);
-      return answer.whenComplete(
-          (reply, failure) -> {
-            if (reply instanceof StreamReply.Prepared prepared && prepared.stream() != null) {
-              waiting.put(prepared.stream(), target); // A dry run's reply names no stream.
-            } else if (failure != null && Stages.unwrap(failure) instanceof ReroutedException e) {
-              rerouted = e;
-            }
-          });
+      return answer.whenComplete((reply, failure) -> {
+        if (reply instanceof StreamReply.Prepared prepared && prepared.stream() != null) {
+          waiting.put(prepared.stream(), target); // A dry run's reply names no stream.
+        } else if (failure != null && Stages.unwrap(failure) instanceof ReroutedException e) {
+          rerouted = e;
+        }
+      });
     }
 
     /**
@@ -332,13 +330,12 @@ public final class ShardedStreams implements Streams {
         onPreview == null
             ? requests.query(streamId, consistency, timeout, /* previewTo= */ null)
             : queryWithPreview(streamId, consistency, timeout, onPreview);
-    return answer.exceptionallyCompose(
-        failure -> {
-          Duration left = timeLeft.minusNanos(System.nanoTime() - began);
-          return left.toMillis() > 0 && Stages.unwrap(failure) instanceof TimeoutException
-              ? sizedInfo(streamId, consistency, left, /* onPreview= */ null)
-              : CompletableFuture.failedFuture(failure);
-        });
+    return answer.exceptionallyCompose(failure -> {
+      Duration left = timeLeft.minusNanos(System.nanoTime() - began);
+      return left.toMillis() > 0 && Stages.unwrap(failure) instanceof TimeoutException
+          ? sizedInfo(streamId, consistency, left, /* onPreview= */ null)
+          : CompletableFuture.failedFuture(failure);
+    });
   }
 
   private CompletableFuture<SizedQuery.Answer> queryWithPreview(
@@ -351,12 +348,11 @@ public final class ShardedStreams implements Streams {
             streamId, host.system().ignoreRef(), timeout, SizedQuery.Answer.class, onPreview);
     return requests
         .query(streamId, consistency, timeout, previewTo)
-        .whenComplete(
-            (answer, failure) -> {
-              if (previewTo != null && (failure != null || !answer.isPreviewSettled())) {
-                StreamRequests.dismiss(previewTo); // No preview may ever come.
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          if (previewTo != null && (failure != null || !answer.isPreviewSettled())) {
+            StreamRequests.dismiss(previewTo); // No preview may ever come.
+          }
+        });
   }
 
   /** Takes or releases the advisory lock. Returns the stream's version, or 0 without an answer. */
@@ -418,23 +414,21 @@ public final class ShardedStreams implements Streams {
           new IllegalStateException(storage.fitness().refusal().orElse(null)));
     } else if (storage.fitness().refusal(Access.STREAM_WRITE, Fitness.ANY_STREAM).isPresent()) {
       return fromStorage(admitAnyStream()) // The problem may just have been resolved.
-          .exceptionally(
-              refusal -> {
-                throw new IllegalStateException(Stages.unwrap(refusal).getMessage());
-              })
+          .exceptionally(refusal -> {
+            throw new IllegalStateException(Stages.unwrap(refusal).getMessage());
+          })
           .thenCompose(ended -> ready());
     }
     return access
         .whenOpenOrRefused()
-        .thenCompose(
-            openOrRefused ->
-                access.isOpen()
-                    ? fromStorage(
-                        storage
-                            .probe(readTimeout)
-                            .thenCompose(time -> storage.agreement().toHost())
-                            .thenCompose(agreed -> admitAnyStream()))
-                    : CompletableFuture.failedFuture(new TimeoutException(access.reason())));
+        .thenCompose(openOrRefused ->
+            access.isOpen()
+                ? fromStorage(
+                    storage
+                        .probe(readTimeout)
+                        .thenCompose(time -> storage.agreement().toHost())
+                        .thenCompose(agreed -> admitAnyStream()))
+                : CompletableFuture.failedFuture(new TimeoutException(access.reason())));
   }
 
   @Override
@@ -470,14 +464,13 @@ public final class ShardedStreams implements Streams {
     return storage
         .agreement()
         .toHost()
-        .thenRun(
-            () -> {
-              storage.contact().probeIfIdle(() -> storage.probe(/* timeout= */ null));
-              if (storage.contact().isLost()) {
-                throw new StorageException(
-                    "Cassandra does not answer this node", StorageException.Effect.NONE);
-              }
-            });
+        .thenRun(() -> {
+          storage.contact().probeIfIdle(() -> storage.probe(/* timeout= */ null));
+          if (storage.contact().isLost()) {
+            throw new StorageException(
+                "Cassandra does not answer this node", StorageException.Effect.NONE);
+          }
+        });
   }
 
   /** Keeps shards away from the nodes that cannot use the keyspace. */

@@ -76,17 +76,16 @@ final class StoredEvents {
             environment.clock().instant());
     int limit = Math.min(read.limit(), settings.maxReadEvents());
     readPage(range, limit, settings.limits().maxBatchBytes())
-        .whenComplete(
-            (page, failure) -> {
-              StreamReply.ToRead reply =
-                  failure == null
-                      ? new StreamReply.Page(
-                          page.events().stream().map(StoredEvents::forReply).toList(),
-                          page.continueFrom(),
-                          info.version())
-                      : refusal("the events could not be read", failure);
-              read.replyTo().tell(reply);
-            });
+        .whenComplete((page, failure) -> {
+          StreamReply.ToRead reply =
+              failure == null
+                  ? new StreamReply.Page(
+                      page.events().stream().map(StoredEvents::forReply).toList(),
+                      page.continueFrom(),
+                      info.version())
+                  : refusal("the events could not be read", failure);
+          read.replyTo().tell(reply);
+        });
   }
 
   /**
@@ -99,14 +98,13 @@ final class StoredEvents {
     long maxBytes = 2L * environment.settings().limits().maxBatchBytes();
     var versions = StreamReader.Range.of(retry.fromVersion(), last, /* reverse= */ false);
     readPage(versions, count, maxBytes)
-        .whenComplete(
-            (page, failure) -> {
-              StreamReply.ToAppend reply =
-                  failure == null
-                      ? replyFromStored(append, retry, page.events(), streamVersion)
-                      : refusal("whether the events are stored already could not be read", failure);
-              append.replyTo().tell(reply);
-            });
+        .whenComplete((page, failure) -> {
+          StreamReply.ToAppend reply =
+              failure == null
+                  ? replyFromStored(append, retry, page.events(), streamVersion)
+                  : refusal("whether the events are stored already could not be read", failure);
+          append.replyTo().tell(reply);
+        });
   }
 
   private static StreamReply.ToAppend replyFromStored(
@@ -164,19 +162,18 @@ final class StoredEvents {
     long now = environment.clock().millis();
     StreamReader.Range backwards = StreamReader.Range.of(from, to, /* reverse= */ true);
     return readPage(backwards, settings.recentIds().events(), settings.readBytes().page())
-        .thenCompose(
-            page -> {
-              for (VersionedEvent event : page.events()) {
-                long millis = event.event().timestampMillis();
-                if (settings.recentIds().excludes(lastVersion - event.version(), millis, now)) {
-                  return CompletableFuture.completedFuture(List.copyOf(ids));
-                }
-                ids.addFirst(new KnownId(event.event().data().id(), event.version(), millis));
-              }
-              return page.continueFrom().isPresent()
-                  ? collectRecent(ids, from, page.continueFrom().getAsLong(), lastVersion)
-                  : CompletableFuture.completedFuture(List.copyOf(ids));
-            });
+        .thenCompose(page -> {
+          for (VersionedEvent event : page.events()) {
+            long millis = event.event().timestampMillis();
+            if (settings.recentIds().excludes(lastVersion - event.version(), millis, now)) {
+              return CompletableFuture.completedFuture(List.copyOf(ids));
+            }
+            ids.addFirst(new KnownId(event.event().data().id(), event.version(), millis));
+          }
+          return page.continueFrom().isPresent()
+              ? collectRecent(ids, from, page.continueFrom().getAsLong(), lastVersion)
+              : CompletableFuture.completedFuture(List.copyOf(ids));
+        });
   }
 
   /**
@@ -208,16 +205,15 @@ final class StoredEvents {
     var kept = StreamReader.Range.of(from, to, /* reverse= */ false);
     long maxBytes = environment.settings().readBytes().page();
     return readPage(kept, environment.reader().pageSize(), maxBytes)
-        .thenApply(
-            page -> {
-              long expiredTo = from - 1;
-              for (VersionedEvent event : page.events()) {
-                if (event.event().timestampMillis() >= oldest) {
-                  return new Expired(expiredTo, /* more= */ false);
-                }
-                expiredTo = event.version();
-              }
-              return new Expired(expiredTo, page.continueFrom().isPresent());
-            });
+        .thenApply(page -> {
+          long expiredTo = from - 1;
+          for (VersionedEvent event : page.events()) {
+            if (event.event().timestampMillis() >= oldest) {
+              return new Expired(expiredTo, /* more= */ false);
+            }
+            expiredTo = event.version();
+          }
+          return new Expired(expiredTo, page.continueFrom().isPresent());
+        });
   }
 }

@@ -106,9 +106,8 @@ final class StreamAccess {
     }
     String name = "holdfast-stream-access-" + ACTOR_NUMBERS.incrementAndGet();
     Behavior<Object> watch =
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(timers -> access.new RegionWatch(context, timers, region)));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers -> access.new RegionWatch(context, timers, region)));
     system.systemActorOf(watch, name, Props.empty());
     access.endWithShutdown(system, name, calls);
     return access;

@@ -118,16 +118,14 @@ final class StreamJournal {
           environment
               .mayHost()
               .get()
-              .whenComplete(
-                  (allowed, refusal) -> {
-                    if (refusal != null) {
-                      self.tell(
-                          new OwnerAnswer.Failed(request.correlation(), Stages.unwrap(refusal)),
-                          self);
-                    } else if (!ownTurn.isDone()) { // Otherwise it was abandoned while it waited.
-                      environment.journal().tell(request, self);
-                    }
-                  });
+              .whenComplete((allowed, refusal) -> {
+                if (refusal != null) {
+                  self.tell(
+                      new OwnerAnswer.Failed(request.correlation(), Stages.unwrap(refusal)), self);
+                } else if (!ownTurn.isDone()) { // Otherwise it was abandoned while it waited.
+                  environment.journal().tell(request, self);
+                }
+              });
           return ownTurn;
         };
     Function<StreamReply.ToAny, Done> ifRefused =

@@ -243,17 +243,16 @@ public record StreamLimits(
     return checkName("snapshot name", snapshot.key().name())
         .or(() -> checkName("type of a snapshot's state", snapshot.type()))
         .or(() -> checkVersions(snapshot.key().firstVersion(), snapshot.version()))
-        .or(
-            () ->
-                bytes > MAX_SNAPSHOT_BYTES
-                    ? Optional.of(
-                        String.format(
-                            Locale.ROOT,
-                            "the snapshot '%s' has %,d bytes, above the limit of %,d; keep less in the state",
-                            snapshot.key().name(),
-                            bytes,
-                            MAX_SNAPSHOT_BYTES))
-                    : Optional.empty());
+        .or(() ->
+            bytes > MAX_SNAPSHOT_BYTES
+                ? Optional.of(
+                    String.format(
+                        Locale.ROOT,
+                        "the snapshot '%s' has %,d bytes, above the limit of %,d; keep less in the state",
+                        snapshot.key().name(),
+                        bytes,
+                        MAX_SNAPSHOT_BYTES))
+                : Optional.empty());
   }
 
   private static Optional<String> checkVersions(long first, long last) {

@@ -150,11 +150,10 @@ final class StreamRequests {
     }
     long deadline = System.nanoTime() + timeout.toNanos();
     return resolveUnknownWrites(streamId, timeout)
-        .thenCompose(
-            reply ->
-                reply instanceof StreamReply.Appended
-                    ? askForState(streamId, consistency, timeLeft(deadline), previewTo)
-                    : completedFuture(SizedQuery.Answer.of(notResolved(reply))));
+        .thenCompose(reply ->
+            reply instanceof StreamReply.Appended
+                ? askForState(streamId, consistency, timeLeft(deadline), previewTo)
+                : completedFuture(SizedQuery.Answer.of(notResolved(reply))));
   }
 
   private static StreamReply.ToGetInfo notResolved(StreamReply.ToAppend reply) {
@@ -174,11 +173,10 @@ final class StreamRequests {
             replyTo ->
                 new SizedQuery(new StreamCommand.GetInfo(consistency, replyTo.narrow()), previewTo),
             timeout)
-        .thenApply(
-            reply ->
-                reply instanceof SizedQuery.Answer sized
-                    ? sized
-                    : SizedQuery.Answer.of((StreamReply.ToGetInfo) reply));
+        .thenApply(reply ->
+            reply instanceof SizedQuery.Answer sized
+                ? sized
+                : SizedQuery.Answer.of((StreamReply.ToGetInfo) reply));
   }
 
   /** Sends a message that stores nothing, and so needs no ticket. */
@@ -388,11 +386,10 @@ final class StreamRequests {
         () ->
             access
                 .whenOpenOrRefused()
-                .thenCompose(
-                    whenOpenOrRefused ->
-                        access.isOpen()
-                            ? whenAdmitted(type, timeout, send)
-                            : unavailable(type, access.reason())));
+                .thenCompose(whenOpenOrRefused ->
+                    access.isOpen()
+                        ? whenAdmitted(type, timeout, send)
+                        : unavailable(type, access.reason())));
   }
 
   /**

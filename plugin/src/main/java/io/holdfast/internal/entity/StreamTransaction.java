@@ -141,20 +141,18 @@ final class StreamTransaction {
     sent.put(
         part.streamId(),
         prepare(part, Optional.of(id), timeLeft(), onReserved)
-            .whenComplete(
-                (reply, never) -> {
-                  if (waitingActor(reply) == null) {
-                    hasRefusal = true;
-                  }
-                  mayGoOn.complete(null);
-                }));
-    return mayGoOn.thenCompose(
-        reserved -> {
-          if (next == 0) {
-            firstReservedNanos = System.nanoTime();
-          }
-          return prepareFrom(next + 1);
-        });
+            .whenComplete((reply, never) -> {
+              if (waitingActor(reply) == null) {
+                hasRefusal = true;
+              }
+              mayGoOn.complete(null);
+            }));
+    return mayGoOn.thenCompose(reserved -> {
+      if (next == 0) {
+        firstReservedNanos = System.nanoTime();
+      }
+      return prepareFrom(next + 1);
+    });
   }
 
   private static @Nullable ActorRef<StreamCommand> waitingActor(
@@ -203,13 +201,12 @@ final class StreamTransaction {
       Part part, Optional<UUID> transaction, Duration timeout, @Nullable Runnable onReserved) {
     return access
         .prepare(part, transaction, timeout, onReserved)
-        .exceptionally(
-            failure -> {
-              Throwable cause = Stages.unwrap(failure);
-              return cause instanceof TimeoutException
-                  ? Streams.UNANSWERED_PART
-                  : new StreamReply.Unavailable("it gave no answer: " + cause.getMessage());
-            });
+        .exceptionally(failure -> {
+          Throwable cause = Stages.unwrap(failure);
+          return cause instanceof TimeoutException
+              ? Streams.UNANSWERED_PART
+              : new StreamReply.Unavailable("it gave no answer: " + cause.getMessage());
+        });
   }
 
   /**
@@ -232,23 +229,19 @@ final class StreamTransaction {
         ? completedFuture(null)
         : access
             .decide(id, /* commit= */ false)
-            .handle(
-                (committed, failure) -> {
-                  if (failure == null) {
-                    var unused = tellAll(/* committed= */ false);
-                  }
-                  return null;
-                });
+            .handle((committed, failure) -> {
+              if (failure == null) {
+                var unused = tellAll(/* committed= */ false);
+              }
+              return null;
+            });
   }
 
   private CompletionStage<Map<String, StreamReply.ToAppend>> commit() {
     return access
         .decide(id, /* commit= */ true)
-        .handle(
-            (committed, failure) ->
-                failure == null
-                    ? end(committed, this::abortedByStream)
-                    : afterFailedCommit(failure))
+        .handle((committed, failure) ->
+            failure == null ? end(committed, this::abortedByStream) : afterFailedCommit(failure))
         .thenCompose(ended -> ended);
   }
 
@@ -290,14 +283,13 @@ final class StreamTransaction {
   /** Tells all streams the decision. Waits only for those with events, which must log them. */
   private CompletionStage<Map<String, StreamReply.ToAppend>> tellAll(boolean committed) {
     Map<String, CompletionStage<StreamReply.ToAppend>> told = new LinkedHashMap<>();
-    prepared.forEach(
-        (part, stream) -> {
-          CompletionStage<StreamReply.ToAppend> answer =
-              access.tell(stream, id, committed).handle(StreamTransaction::appendedOrUnknown);
-          if (!part.events().isEmpty()) {
-            told.put(part.streamId(), answer);
-          }
-        });
+    prepared.forEach((part, stream) -> {
+      CompletionStage<StreamReply.ToAppend> answer =
+          access.tell(stream, id, committed).handle(StreamTransaction::appendedOrUnknown);
+      if (!part.events().isEmpty()) {
+        told.put(part.streamId(), answer);
+      }
+    });
     return all(told);
   }
 

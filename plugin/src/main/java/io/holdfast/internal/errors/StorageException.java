@@ -50,18 +50,16 @@ public class StorageException extends RuntimeException {
 
   /** The same step, but any failure of it has the effect NONE. */
   public static <T> CompletionStage<T> withoutEffect(CompletionStage<T> step) {
-    return step.exceptionally(
-        failure -> {
-          throw withoutEffect(failure);
-        });
+    return step.exceptionally(failure -> {
+      throw withoutEffect(failure);
+    });
   }
 
   /** The same step, but any failure of it has the effect UNKNOWN. */
   public static <T> CompletionStage<T> ofUnknownEffect(CompletionStage<T> step) {
-    return step.exceptionally(
-        failure -> {
-          throw ofUnknownEffect(failure);
-        });
+    return step.exceptionally(failure -> {
+      throw ofUnknownEffect(failure);
+    });
   }
 
   private static StorageException of(Throwable failure, Effect effect) {

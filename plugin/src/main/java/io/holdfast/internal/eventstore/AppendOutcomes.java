@@ -44,9 +44,8 @@ public final class AppendOutcomes {
 
   public static AppendAllOutcome stored(Map<String, AppendBatchResult> results) {
     Map<String, AppendOutcome.Stored> streams = new LinkedHashMap<>();
-    results.forEach(
-        (id, one) ->
-            streams.put(id, new AppendOutcome.Appended(one.events(), one.currentVersion())));
+    results.forEach((id, one) ->
+        streams.put(id, new AppendOutcome.Appended(one.events(), one.currentVersion())));
     return new AppendAllOutcome.Stored(streams);
   }
 
@@ -56,17 +55,14 @@ public final class AppendOutcomes {
   public static CompletionStage<Map<String, AppendBatchResult>> results(
       CompletionStage<AppendAllOutcome> outcome) {
     return Stages.unwrapped(
-        outcome.thenApply(
-            done -> {
-              Map<String, AppendBatchResult> results = new LinkedHashMap<>();
-              done.orThrow()
-                  .streams()
-                  .forEach(
-                      (id, one) ->
-                          results.put(
-                              id, new AppendBatchResult(one.events(), one.currentVersion())));
-              return results;
-            }));
+        outcome.thenApply(done -> {
+          Map<String, AppendBatchResult> results = new LinkedHashMap<>();
+          done.orThrow()
+              .streams()
+              .forEach((id, one) ->
+                  results.put(id, new AppendBatchResult(one.events(), one.currentVersion())));
+          return results;
+        }));
   }
 
   public static AppendAllOutcome of(String streamId, AppendOutcome outcome) {

@@ -82,19 +82,15 @@ record DecodedFeed(
         streams
             .stored()
             .readAll(FeedFilter.all(), from)
-            .filter(
-                item ->
-                    subject.equals(
-                        SubjectPayloads.subjectOf(item.event().event().data().payload())))
-            .statefulMapConcat(
-                () -> {
-                  Set<Map.Entry<String, Long>> seen =
-                      new HashSet<>(); // The feed may repeat events.
-                  return item ->
-                      seen.add(Map.entry(item.streamId(), item.event().version()))
-                          ? List.of(item)
-                          : List.<FeedItem>of();
-                });
+            .filter(item ->
+                subject.equals(SubjectPayloads.subjectOf(item.event().event().data().payload())))
+            .statefulMapConcat(() -> {
+              Set<Map.Entry<String, Long>> seen = new HashSet<>(); // The feed may repeat events.
+              return item ->
+                  seen.add(Map.entry(item.streamId(), item.event().version()))
+                      ? List.of(item)
+                      : List.<FeedItem>of();
+            });
     TypeSelection types = TypeSelection.of(typeChanges, FeedFilter.all());
     return decoded(types, from, sources.withKeys(items, FeedItem::event)).map(FeedEvent::event);
   }

@@ -70,20 +70,17 @@ public final class DecodedSearch {
     CompletionStage<Found> read =
         completedFuture(isClockAhead ? stored.scanning() : stored)
             .thenCompose(streams.stored()::search)
-            .thenApply(
-                page ->
-                    page.with(
-                        page.found().stream()
-                            .filter(
-                                one ->
-                                    correlationId == null
-                                        || mayHave(one.getValue().event().data(), correlationId))
-                            .toList()))
-            .thenCompose(
-                page ->
-                    codec
-                        .toDecode(page.found().stream().map(Map.Entry::getValue).toList())
-                        .thenApply(ready -> decode(page, types, ready)));
+            .thenApply(page ->
+                page.with(
+                    page.found().stream()
+                        .filter(one ->
+                            correlationId == null
+                                || mayHave(one.getValue().event().data(), correlationId))
+                        .toList()))
+            .thenCompose(page ->
+                codec
+                    .toDecode(page.found().stream().map(Map.Entry::getValue).toList())
+                    .thenApply(ready -> decode(page, types, ready)));
     return time.answered(
         Refusals.ALL_STREAMS,
         () ->

@@ -74,10 +74,9 @@ record DecodedStreams(
           }
           TypeSelection types = new TypeSelection(typeChanges, query);
           return readPage(streamId, options, pageBytes, types)
-              .exceptionally(
-                  failure -> {
-                    throw readFailure(streamId, failure);
-                  });
+              .exceptionally(failure -> {
+                throw readFailure(streamId, failure);
+              });
         });
   }
 

@@ -97,11 +97,10 @@ public final class Destination {
    */
   public static ActorSystem<?> systemOf(EventStore store) {
     return ownStore(requireNonNull(store, "store"))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "%s does not pass config() on to one store, so its keyspace and its actor system are unknown; forward that method, or extend ForwardingEventStore"
-                        .formatted(store.getClass().getName())))
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "%s does not pass config() on to one store, so its keyspace and its actor system are unknown; forward that method, or extend ForwardingEventStore"
+                    .formatted(store.getClass().getName())))
         .backend()
         .system();
   }
@@ -172,11 +171,8 @@ public final class Destination {
   public Source<StreamDomainEvent<?>, NotUsed> read(
       ContentReading contents, ReadStreamOptions options) {
     return Source.from(reached())
-        .flatMapConcat(
-            one ->
-                one.store()
-                    .reading(contents)
-                    .streamEvents(one.streamId().orElse(streamId), options));
+        .flatMapConcat(one ->
+            one.store().reading(contents).streamEvents(one.streamId().orElse(streamId), options));
   }
 
   /** The sum of the stores' {@linkplain Streams#era eras}; 0 if no store is found. */
@@ -217,12 +213,11 @@ public final class Destination {
       return CompletableFuture.completedFuture(AppendBatchInput.of(streamId, List.of()))
           .thenCompose(store::appendBatch)
           .thenApply(done -> true)
-          .exceptionallyCompose(
-              failure ->
-                  Stages.unwrap(failure) instanceof UnavailableException
-                          || Stages.unwrap(failure) instanceof UnknownOutcomeException
-                      ? CompletableFuture.failedFuture(failure)
-                      : CompletableFuture.completedFuture(false));
+          .exceptionallyCompose(failure ->
+              Stages.unwrap(failure) instanceof UnavailableException
+                      || Stages.unwrap(failure) instanceof UnknownOutcomeException
+                  ? CompletableFuture.failedFuture(failure)
+                  : CompletableFuture.completedFuture(false));
     }
     return Stages.all(reached(), one -> one.store().claim(one.streamId().orElse(streamId)));
   }

@@ -75,11 +75,10 @@ public record EventEncoding(EventSerializer serializer) {
     }
     return serializer
         .typeOf(payload)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "it has no type, and %s is not registered with the serializer; give the event a type or register the class"
-                        .formatted(payload.getClass().getName())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "it has no type, and %s is not registered with the serializer; give the event a type or register the class"
+                    .formatted(payload.getClass().getName())));
   }
 
   /**

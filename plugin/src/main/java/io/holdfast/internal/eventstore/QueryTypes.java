@@ -36,11 +36,10 @@ public final class QueryTypes {
 
   static EventQuery withTypes(EventQuery query, UnaryOperator<Set<String>> convert) {
     List<EventQuery.Item> items = new ArrayList<>(query.items());
-    items.replaceAll(
-        item ->
-            item.types().isEmpty()
-                ? item
-                : new EventQuery.Item(convert.apply(item.types()), item.tags()));
+    items.replaceAll(item ->
+        item.types().isEmpty()
+            ? item
+            : new EventQuery.Item(convert.apply(item.types()), item.tags()));
     return new EventQuery(items);
   }
 

@@ -49,11 +49,10 @@ public final class Refusals {
           streamId, "stream '" + streamId + "' is overloaded: " + overloaded.reason());
     } else if (reply instanceof StreamReply.Unavailable unavailable) {
       return damageIn(streamId, unavailable.reason())
-          .orElseGet(
-              () ->
-                  new UnavailableException(
-                      streamId,
-                      "stream '%s' is unavailable: %s".formatted(streamId, unavailable.reason())));
+          .orElseGet(() ->
+              new UnavailableException(
+                  streamId,
+                  "stream '%s' is unavailable: %s".formatted(streamId, unavailable.reason())));
     } else if (reply instanceof StreamReply.Unknown unknown) {
       return new UnknownOutcomeException(
           streamId,

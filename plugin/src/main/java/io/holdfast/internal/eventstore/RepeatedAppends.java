@@ -59,14 +59,13 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
     if (freshIds) {
       return sent;
     }
-    return sent.thenCompose(
-        reply ->
-            reply instanceof StreamReply.Conflict
-                ? afterComparison(
-                    withStoredBytes(streamId, events, reply),
-                    next -> next.equals(events) ? sent : append(streamId, next, expected, freshIds),
-                    RepeatedAppends::notCompared)
-                : sent);
+    return sent.thenCompose(reply ->
+        reply instanceof StreamReply.Conflict
+            ? afterComparison(
+                withStoredBytes(streamId, events, reply),
+                next -> next.equals(events) ? sent : append(streamId, next, expected, freshIds),
+                RepeatedAppends::notCompared)
+            : sent);
   }
 
   /** As {@link Streams#appendAll}, with a new transaction. */
@@ -79,14 +78,13 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
     if (freshIds) {
       return sent;
     }
-    return sent.thenCompose(
-        tried ->
-            tried.replies().values().stream().anyMatch(StreamReply.Conflict.class::isInstance)
-                ? afterComparison(
-                    withStoredBytes(parts, tried.replies()),
-                    next -> next.equals(parts) ? sent : appendAll(next, freshIds),
-                    failure -> new Try(transaction, partsNotCompared(parts, failure)))
-                : sent);
+    return sent.thenCompose(tried ->
+        tried.replies().values().stream().anyMatch(StreamReply.Conflict.class::isInstance)
+            ? afterComparison(
+                withStoredBytes(parts, tried.replies()),
+                next -> next.equals(parts) ? sent : appendAll(next, freshIds),
+                failure -> new Try(transaction, partsNotCompared(parts, failure)))
+            : sent);
   }
 
   private static Map<String, StreamReply.ToAppend> partsNotCompared(
@@ -102,11 +100,10 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
       Function<T, CompletionStage<R>> resendIfChanged,
       Function<Throwable, R> asUnavailable) {
     return compared
-        .handle(
-            (next, failure) ->
-                failure == null
-                    ? resendIfChanged.apply(next)
-                    : completedFuture(asUnavailable.apply(Stages.unwrap(failure))))
+        .handle((next, failure) ->
+            failure == null
+                ? resendIfChanged.apply(next)
+                : completedFuture(asUnavailable.apply(Stages.unwrap(failure))))
         .thenCompose(Function.identity());
   }
 
@@ -138,17 +135,15 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
     return streams
         .stored()
         .readPage(streamId, range, events.size(), PAGE_BYTES)
-        .thenCompose(
-            page -> {
-              Map<String, EventData> stored = new HashMap<>();
-              page.events().forEach(one -> stored.put(one.event().data().id(), one.event().data()));
-              return serializerWithKeys(Stream.concat(events.stream(), stored.values().stream()))
-                  .thenApply(
-                      serializer ->
-                          events.stream()
-                              .map(event -> asStored(serializer, event, stored.get(event.id())))
-                              .toList());
-            });
+        .thenCompose(page -> {
+          Map<String, EventData> stored = new HashMap<>();
+          page.events().forEach(one -> stored.put(one.event().data().id(), one.event().data()));
+          return serializerWithKeys(Stream.concat(events.stream(), stored.values().stream()))
+              .thenApply(serializer ->
+                  events.stream()
+                      .map(event -> asStored(serializer, event, stored.get(event.id())))
+                      .toList());
+        });
   }
 
   private CompletionStage<EventSerializer> serializerWithKeys(Stream<EventData> events) {

@@ -63,11 +63,10 @@ public final class RetryUntilReady {
     return Stages.unwrapped(
         store
             .ready()
-            .exceptionallyCompose(
-                failure ->
-                    streams.schemaChanges() > before
-                        ? afterSetup(store)
-                        : CompletableFuture.failedFuture(failure)));
+            .exceptionallyCompose(failure ->
+                streams.schemaChanges() > before
+                    ? afterSetup(store)
+                    : CompletableFuture.failedFuture(failure)));
   }
 
   /** The exception for a failure of the start. */

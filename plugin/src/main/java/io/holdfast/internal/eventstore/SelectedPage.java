@@ -61,11 +61,10 @@ final class SelectedPage {
   private CompletionStage<Page> read(Range range, int count) {
     return pages
         .apply(range, count)
-        .thenCompose(
-            page ->
-                codec
-                    .toDecode(page.events())
-                    .thenCompose(withKeys -> addAndGoOn(withKeys, page, range, count)));
+        .thenCompose(page ->
+            codec
+                .toDecode(page.events())
+                .thenCompose(withKeys -> addAndGoOn(withKeys, page, range, count)));
   }
 
   private CompletionStage<Page> addAndGoOn(EventCodec withKeys, Page page, Range range, int count) {

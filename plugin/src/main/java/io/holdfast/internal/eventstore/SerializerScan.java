@@ -81,12 +81,11 @@ public final class SerializerScan {
     ActorSystem system = ToolSystems.startReadOnly(config);
     CompletionStage<Result> check =
         completedFuture(StoreBuilder.readOnly(Adapter.toTyped(system)))
-            .thenCompose(
-                builder -> {
-                  setup.accept(builder);
-                  return new SerializerScan((StreamEventStore) builder.start(), progress)
-                      .checkFrom(ALL);
-                });
+            .thenCompose(builder -> {
+              setup.accept(builder);
+              return new SerializerScan((StreamEventStore) builder.start(), progress)
+                  .checkFrom(ALL);
+            });
     return Stages.translated(
         check
             .handle((done, failure) -> system.terminate())
@@ -101,11 +100,10 @@ public final class SerializerScan {
         .stored()
         .search(query)
         .thenCompose(this::checkPage)
-        .thenCompose(
-            next ->
-                next.isPresent()
-                    ? checkFrom(ALL.continueFrom(next.get()))
-                    : completedFuture(new Result(events, skipped, counts)));
+        .thenCompose(next ->
+            next.isPresent()
+                ? checkFrom(ALL.continueFrom(next.get()))
+                : completedFuture(new Result(events, skipped, counts)));
   }
 
   private CompletionStage<Optional<String>> checkPage(
@@ -113,15 +111,14 @@ public final class SerializerScan {
     return store
         .codec()
         .toDecode(page.found().stream().map(Map.Entry::getValue).toList())
-        .thenApply(
-            ready -> {
-              page.found().forEach(one -> check(ready, one.getKey(), one.getValue()));
-              if (page.progress() * 100 >= percent + 1) {
-                percent = (int) (page.progress() * 100);
-                progress.info("Checked {} events, about {}% of the streams", events, percent);
-              }
-              return page.continueFrom();
-            });
+        .thenApply(ready -> {
+          page.found().forEach(one -> check(ready, one.getKey(), one.getValue()));
+          if (page.progress() * 100 >= percent + 1) {
+            percent = (int) (page.progress() * 100);
+            progress.info("Checked {} events, about {}% of the streams", events, percent);
+          }
+          return page.continueFrom();
+        });
   }
 
   private void check(EventCodec ready, String streamId, VersionedEvent event) {
@@ -140,10 +137,9 @@ public final class SerializerScan {
       parts.stream()
           .filter(this::lacksClass)
           .findFirst()
-          .map(
-              part ->
-                  "no class is registered as '%s'; register one under that name, or add an upcaster"
-                      .formatted(part.type()))
+          .map(part ->
+              "no class is registered as '%s'; register one under that name, or add an upcaster"
+                  .formatted(part.type()))
           .ifPresent(reason -> count(streamId, event, /* lacksClass= */ true, reason));
     } catch (UnreadableEventException e) {
       count(

@@ -96,22 +96,20 @@ record SeveralAppends(StreamAppends appends) {
     RetryUntilCertain.Request<StreamReply.ToAppend> tryOnce =
         (call, repeated) ->
             tryUntilAnswered(parts, /* freshIds= */ generatedIds && !repeated, call, began)
-                .thenApply(
-                    tried -> {
-                      lastTry.set(tried);
-                      return summary(tried.replies());
-                    });
+                .thenApply(tried -> {
+                  lastTry.set(tried);
+                  return summary(tried.replies());
+                });
     String firstStream = parts.get(0).streamId();
     // The two lambdas only widen the types of the replies that the retry loop makes itself.
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             firstStream, bytes, tryOnce, unknown -> unknown, unsent -> unsent, appends.retries())
-        .thenApply(
-            answer -> {
-              Try last = requireNonNull(lastTry.get());
-              return answer.reply() instanceof StreamReply.Unknown || last.equals(noneAnswered)
-                  ? new Try(last.transaction(), Map.of(firstStream, answer.reply()))
-                  : last;
-            });
+        .thenApply(answer -> {
+          Try last = requireNonNull(lastTry.get());
+          return answer.reply() instanceof StreamReply.Unknown || last.equals(noneAnswered)
+              ? new Try(last.transaction(), Map.of(firstStream, answer.reply()))
+              : last;
+        });
   }
 
   /**
@@ -123,20 +121,19 @@ record SeveralAppends(StreamAppends appends) {
     RetryWindow window = appends.retries();
     return new RepeatedAppends(window.streams(), appends.codec(), call)
         .appendAll(parts, freshIds)
-        .thenCompose(
-            tried -> {
-              Duration backoff = Backoff.OF_WRITES.jittered(1);
-              boolean retries =
-                  Set.copyOf(tried.replies().values()).equals(Set.of(Streams.UNANSWERED_PART))
-                      && window.clocks().remaining(window.timeout(), began).compareTo(backoff) > 0
-                      && !window.streams().hasEnded();
-              return retries
-                  ? window
-                      .clocks()
-                      .pause(backoff)
-                      .thenCompose(later -> tryUntilAnswered(parts, freshIds, call, began))
-                  : CompletableFuture.completedFuture(tried);
-            });
+        .thenCompose(tried -> {
+          Duration backoff = Backoff.OF_WRITES.jittered(1);
+          boolean retries =
+              Set.copyOf(tried.replies().values()).equals(Set.of(Streams.UNANSWERED_PART))
+                  && window.clocks().remaining(window.timeout(), began).compareTo(backoff) > 0
+                  && !window.streams().hasEnded();
+          return retries
+              ? window
+                  .clocks()
+                  .pause(backoff)
+                  .thenCompose(later -> tryUntilAnswered(parts, freshIds, call, began))
+              : CompletableFuture.completedFuture(tried);
+        });
   }
 
   private List<Part> encodeParts(AppendToStreams input) {

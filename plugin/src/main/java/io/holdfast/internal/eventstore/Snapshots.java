@@ -38,24 +38,20 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
 
   CompletionStage<Void> save(StreamSnapshot<?> snapshot) {
     String streamId = snapshot.streamId();
-    return checked(
-        () -> {
-          reject(streamId, limits.checkStreamId(streamId));
-          return serialize(
-                  codec.encryption() == null ? snapshot : SnapshotSubjects.onSave(snapshot))
-              .thenCompose(
-                  data -> {
-                    reject(streamId, limits.checkSnapshot(data));
-                    return streams.saveSnapshot(data);
-                  })
-              .exceptionally(
-                  failure -> {
-                    String summary =
-                        "the snapshot '%s' of stream '%s' could not be saved"
-                            .formatted(snapshot.name(), streamId);
-                    throw notStored(streamId, summary, failure);
-                  });
-        });
+    return checked(() -> {
+      reject(streamId, limits.checkStreamId(streamId));
+      return serialize(codec.encryption() == null ? snapshot : SnapshotSubjects.onSave(snapshot))
+          .thenCompose(data -> {
+            reject(streamId, limits.checkSnapshot(data));
+            return streams.saveSnapshot(data);
+          })
+          .exceptionally(failure -> {
+            String summary =
+                "the snapshot '%s' of stream '%s' could not be saved"
+                    .formatted(snapshot.name(), streamId);
+            throw notStored(streamId, summary, failure);
+          });
+    });
   }
 
   private CompletionStage<SerializedSnapshot> serialize(StreamSnapshot<?> snapshot) {
@@ -118,28 +114,24 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
   CompletionStage<Optional<StreamSnapshot<?>>> read(
       StreamInfo stream, String name, int schemaVersion) {
     String streamId = stream.streamId();
-    return checked(
-        () -> {
-          reject(streamId, limits.checkStreamId(streamId));
-          if (!stream.exists()) {
-            return completedFuture(Optional.empty());
-          }
-          var key =
-              new SerializedSnapshot.Key(streamId, stream.firstVersion(), name, schemaVersion);
-          return streams
-              .readSnapshot(key)
-              .thenCompose(
-                  found -> found.map(this::readWithKey).orElse(completedFuture(Optional.empty())))
-              .thenApply(
-                  found -> {
-                    found.ifPresent(stored -> SnapshotSubjects.onRead(stream, stored));
-                    return found;
-                  })
-              .exceptionally(
-                  failure -> {
-                    throw readFailure(streamId, failure);
-                  });
-        });
+    return checked(() -> {
+      reject(streamId, limits.checkStreamId(streamId));
+      if (!stream.exists()) {
+        return completedFuture(Optional.empty());
+      }
+      var key = new SerializedSnapshot.Key(streamId, stream.firstVersion(), name, schemaVersion);
+      return streams
+          .readSnapshot(key)
+          .thenCompose(
+              found -> found.map(this::readWithKey).orElse(completedFuture(Optional.empty())))
+          .thenApply(found -> {
+            found.ifPresent(stored -> SnapshotSubjects.onRead(stream, stored));
+            return found;
+          })
+          .exceptionally(failure -> {
+            throw readFailure(streamId, failure);
+          });
+    });
   }
 
   private CompletionStage<Optional<StreamSnapshot<?>>> readWithKey(SerializedSnapshot data) {

@@ -76,9 +76,8 @@ public record StoreSubjects(
 
   /** Turns a failure of storage into "unavailable" or "unknown", with the problem as its text. */
   private static <T> CompletionStage<T> explained(CompletionStage<T> change, String problem) {
-    return change.exceptionally(
-        failure -> {
-          throw notStored(ALL_STREAMS, problem, failure);
-        });
+    return change.exceptionally(failure -> {
+      throw notStored(ALL_STREAMS, problem, failure);
+    });
   }
 }

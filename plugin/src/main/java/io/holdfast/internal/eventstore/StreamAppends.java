@@ -84,13 +84,11 @@ record StreamAppends(
     Runnable giveUp = () -> loading.completeExceptionally(new TimeoutException(late));
     retries.clocks().onTimeout(loading, retries.timeout(), giveUp);
     return loading
-        .handle(
-            (ready, failure) ->
-                failure == null
-                    ? append.apply(
-                        new StreamAppends(retries.since(began), ready, limits, measurements))
-                    : CompletableFuture.completedFuture(
-                        refused.apply(Refusals.notEncrypted(streamId, failure))))
+        .handle((ready, failure) ->
+            failure == null
+                ? append.apply(new StreamAppends(retries.since(began), ready, limits, measurements))
+                : CompletableFuture.completedFuture(
+                    refused.apply(Refusals.notEncrypted(streamId, failure))))
         .thenCompose(Function.identity());
   }
 

@@ -72,18 +72,17 @@ final class StreamChanges {
   private CompletionStage<StreamReply.ToChange> deleteWhatIsThere(
       String streamId, StreamChange change, ExpectedVersion expected, Moment began) {
     return info(streamId, began)
-        .thenCompose(
-            reply -> {
-              if (!(reply instanceof StreamReply.Info found)) {
-                return completedFuture(refused(reply));
-              }
-              if (expected instanceof ExpectedVersion.StreamExists && !found.exists()) {
-                return completedFuture(new StreamReply.Conflict(expected, found.version(), null));
-              }
-              StreamChange bounded =
-                  new StreamChange.Truncate(lastDeleted(change, found.version()) + 1);
-              return ask(streamId, bounded, ExpectedVersion.any(), began).thenApply(Answer::reply);
-            });
+        .thenCompose(reply -> {
+          if (!(reply instanceof StreamReply.Info found)) {
+            return completedFuture(refused(reply));
+          }
+          if (expected instanceof ExpectedVersion.StreamExists && !found.exists()) {
+            return completedFuture(new StreamReply.Conflict(expected, found.version(), null));
+          }
+          StreamChange bounded =
+              new StreamChange.Truncate(lastDeleted(change, found.version()) + 1);
+          return ask(streamId, bounded, ExpectedVersion.any(), began).thenApply(Answer::reply);
+        });
   }
 
   /** Sends a change. A conflict is judged if an earlier attempt may have met the expectation. */
@@ -93,12 +92,11 @@ final class StreamChanges {
     long highestAllowed =
         expected instanceof ExpectedVersion.Exactly exactly ? exactly.version() : Long.MAX_VALUE;
     return ask(streamId, change, expected, began)
-        .thenCompose(
-            answer ->
-                answer.reply() instanceof StreamReply.Conflict conflict
-                        && answer.call().mayHaveActedAt(highestAllowed)
-                    ? info(streamId, began).thenApply(now -> judgeIfRead(judge, conflict, now))
-                    : completedFuture(answer.reply()));
+        .thenCompose(answer ->
+            answer.reply() instanceof StreamReply.Conflict conflict
+                    && answer.call().mayHaveActedAt(highestAllowed)
+                ? info(streamId, began).thenApply(now -> judgeIfRead(judge, conflict, now))
+                : completedFuture(answer.reply()));
   }
 
   private static StreamReply.ToChange judgeIfRead(
@@ -111,28 +109,26 @@ final class StreamChanges {
   private CompletionStage<StreamReply.ToChange> setMetadata(
       String streamId, StreamMetadata metadata, Moment began) {
     return info(streamId, began)
-        .thenCompose(
-            reply ->
-                reply instanceof StreamReply.Info found
-                    ? replaceRevision(streamId, metadata, found.metadataRevision(), began)
-                    : completedFuture(refused(reply)));
+        .thenCompose(reply ->
+            reply instanceof StreamReply.Info found
+                ? replaceRevision(streamId, metadata, found.metadataRevision(), began)
+                : completedFuture(refused(reply)));
   }
 
   private CompletionStage<StreamReply.ToChange> replaceRevision(
       String streamId, StreamMetadata metadata, long revision, Moment began) {
     StreamChange change = new StreamChange.SetMetadata(metadata, OptionalLong.of(revision));
     return ask(streamId, change, ExpectedVersion.any(), began)
-        .thenCompose(
-            answer -> {
-              if (!(answer.reply() instanceof StreamReply.Conflict)) {
-                return completedFuture(answer.reply());
-              }
-              // Others have set the metadata.
-              return answer.call().mayHaveActed()
-                  ? info(streamId, began)
-                      .thenCompose(now -> judgeMetadata(streamId, metadata, revision, now, began))
-                  : setMetadataAgain(streamId, metadata, began);
-            });
+        .thenCompose(answer -> {
+          if (!(answer.reply() instanceof StreamReply.Conflict)) {
+            return completedFuture(answer.reply());
+          }
+          // Others have set the metadata.
+          return answer.call().mayHaveActed()
+              ? info(streamId, began)
+                  .thenCompose(now -> judgeMetadata(streamId, metadata, revision, now, began))
+              : setMetadataAgain(streamId, metadata, began);
+        });
   }
 
   /** An unanswered attempt can only have made revision + 1. If that is still there, compare it. */

@@ -487,21 +487,19 @@ final class StreamEventStore implements EventStore {
     requireNonNull(streamId, "streamId");
     requireNonNull(expectedVersion, "expectedVersion");
     CompletionStage<StreamInfo> changed =
-        checked(
-            () -> {
-              reject(streamId, limits.checkStreamId(streamId));
-              reject(streamId, limits.checkExpectedVersion(expectedVersion));
-              reject(streamId, limits.checkChange(change, expectedVersion));
-              return changes
-                  .change(streamId, change, expectedVersion)
-                  .thenApply(
-                      reply -> {
-                        if (reply instanceof StreamReply.Info info) {
-                          return StreamInfos.described(streamId, info);
-                        }
-                        throw Refusals.of(streamId, reply);
-                      });
-            });
+        checked(() -> {
+          reject(streamId, limits.checkStreamId(streamId));
+          reject(streamId, limits.checkExpectedVersion(expectedVersion));
+          reject(streamId, limits.checkChange(change, expectedVersion));
+          return changes
+              .change(streamId, change, expectedVersion)
+              .thenApply(reply -> {
+                if (reply instanceof StreamReply.Info info) {
+                  return StreamInfos.described(streamId, info);
+                }
+                throw Refusals.of(streamId, reply);
+              });
+        });
     return Stages.unwrapped(changed);
   }
 

@@ -71,13 +71,12 @@ record StreamInfos(Streams streams) {
     return streams
         .calls()
         .query(timeLeft -> streams.sizedInfo(streamId, consistency, timeLeft, onPreview))
-        .handle(
-            (answer, failure) -> {
-              if (failure != null) {
-                throw noAnswer(streamId, Stages.unwrap(failure));
-              }
-              return Sized.of(streamId, answer);
-            });
+        .handle((answer, failure) -> {
+          if (failure != null) {
+            throw noAnswer(streamId, Stages.unwrap(failure));
+          }
+          return Sized.of(streamId, answer);
+        });
   }
 
   private static EventStoreException noAnswer(String streamId, Throwable failure) {
@@ -102,13 +101,12 @@ record StreamInfos(Streams streams) {
       asked.add(ids.next());
     }
     return Stages.resultsByItem(asked, id -> info(id, consistency))
-        .thenCompose(
-            infos -> {
-              infos.forEach((id, info) -> found.put(id, info.version()));
-              return ids.hasNext()
-                  ? versions(ids, consistency, found)
-                  : CompletableFuture.completedFuture(found);
-            });
+        .thenCompose(infos -> {
+          infos.forEach((id, info) -> found.put(id, info.version()));
+          return ids.hasNext()
+              ? versions(ids, consistency, found)
+              : CompletableFuture.completedFuture(found);
+        });
   }
 
   static StreamInfo described(String streamId, StreamReply.Info info) {

@@ -62,14 +62,13 @@ public final class StreamPages {
     return streams
         .stored()
         .readPage(streamId, range, limit, maxBytes)
-        .thenApply(
-            page -> {
-              boolean isCut = page.continueFrom().isPresent() && page.events().size() < limit;
-              if (isCut && bytes.isAuto() && maxBytes < callersMaxBytes) {
-                warn(streamId, page);
-              }
-              return page;
-            });
+        .thenApply(page -> {
+          boolean isCut = page.continueFrom().isPresent() && page.events().size() < limit;
+          if (isCut && bytes.isAuto() && maxBytes < callersMaxBytes) {
+            warn(streamId, page);
+          }
+          return page;
+        });
   }
 
   /**

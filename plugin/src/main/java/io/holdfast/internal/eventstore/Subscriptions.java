@@ -95,11 +95,10 @@ final class Subscriptions {
       return RestartSource.onFailuresWithBackoff(
               PortableCalls.restartOn(BACKOFF, failure -> begun && isTransient(failure)),
               this::followOnce)
-          .map(
-              event -> {
-                nextVersion = event.item().version() + 1;
-                return event;
-              })
+          .map(event -> {
+            nextVersion = event.item().version() + 1;
+            return event;
+          })
           .filter(event -> event.item().event().timestampMillis() >= oldestMillis);
     }
 
@@ -116,13 +115,12 @@ final class Subscriptions {
       reject(streamId, limits.checkRange(fromVersion, OptionalLong.empty()));
       return infos
           .info(streamId, ReadConsistency.OWNER)
-          .thenApply(
-              info -> {
-                nextVersion = Math.max(fromVersion, KeptEvents.firstVersion(info));
-                oldestMillis = KeptEvents.oldestMillis(info.metadata(), clock.instant());
-                begun = true;
-                return nextVersion;
-              });
+          .thenApply(info -> {
+            nextVersion = Math.max(fromVersion, KeptEvents.firstVersion(info));
+            oldestMillis = KeptEvents.oldestMillis(info.metadata(), clock.instant());
+            begun = true;
+            return nextVersion;
+          });
     }
   }
 
@@ -146,11 +144,10 @@ final class Subscriptions {
     return RestartSource.onFailuresWithBackoff(
             PortableCalls.restartOn(BACKOFF, this::isTransient),
             () -> followUntilFailure(filter, resumeAt))
-        .map(
-            ready -> {
-              resumeAt.set(ready.item().offset());
-              return ready;
-            });
+        .map(ready -> {
+          resumeAt.set(ready.item().offset());
+          return ready;
+        });
   }
 
   /**
@@ -165,11 +162,10 @@ final class Subscriptions {
         streams
             .stored()
             .subscribeAll(filter, begin)
-            .map(
-                item -> {
-                  lastRead.set(item.offset());
-                  return item;
-                });
+            .map(item -> {
+              lastRead.set(item.offset());
+              return item;
+            });
     // The restart hides failures, so RetryNotice tells the reader of those without any progress.
     Predicate<Throwable> isStuck = cause -> isTransient(cause) && begin.equals(resumeAt.get());
     return sources

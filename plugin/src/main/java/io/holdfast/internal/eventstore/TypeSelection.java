@@ -63,12 +63,11 @@ public final class TypeSelection {
       List<TypeChange> changes, EventQuery query, boolean withUndeclared) {
     return new EventQuery(
         query.items().stream()
-            .map(
-                item ->
-                    item.types().isEmpty()
-                        ? item
-                        : new EventQuery.Item(
-                            sources(changes, item.types(), withUndeclared), item.tags()))
+            .map(item ->
+                item.types().isEmpty()
+                    ? item
+                    : new EventQuery.Item(
+                        sources(changes, item.types(), withUndeclared), item.tags()))
             .toList());
   }
 

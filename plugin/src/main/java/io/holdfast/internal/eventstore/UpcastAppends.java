@@ -126,21 +126,19 @@ record UpcastAppends(
         Function<List<AppendOutcome.Refused>, O> outcomeOf) {
       round++;
       return send.apply(round == 1 ? timeout : timeLeft())
-          .thenCompose(
-              outcome -> {
-                List<AppendOutcome.Refused> reported = refusalsIn.apply(outcome);
-                // An outcome's refusals are all of one kind, so the first stands for all.
-                if (reported.isEmpty() || !(reported.get(0) instanceof AppendOutcome.Conflict)) {
-                  return completedFuture(outcome);
-                }
-                return Stages.results(reported, one -> check(one.exception()))
-                    .thenApply(this::finalRefusals)
-                    .thenCompose(
-                        refusals ->
-                            refusals.isEmpty()
-                                ? run(send, refusalsIn, outcomeOf)
-                                : completedFuture(outcomeOf.apply(refusals)));
-              });
+          .thenCompose(outcome -> {
+            List<AppendOutcome.Refused> reported = refusalsIn.apply(outcome);
+            // An outcome's refusals are all of one kind, so the first stands for all.
+            if (reported.isEmpty() || !(reported.get(0) instanceof AppendOutcome.Conflict)) {
+              return completedFuture(outcome);
+            }
+            return Stages.results(reported, one -> check(one.exception()))
+                .thenApply(this::finalRefusals)
+                .thenCompose(refusals ->
+                    refusals.isEmpty()
+                        ? run(send, refusalsIn, outcomeOf)
+                        : completedFuture(outcomeOf.apply(refusals)));
+          });
     }
 
     private Duration timeLeft() {

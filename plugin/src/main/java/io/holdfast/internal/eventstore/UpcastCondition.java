@@ -104,20 +104,18 @@ final class UpcastCondition {
     long last = match.version();
     return new StreamInfos(streams)
         .info(streamId, ReadConsistency.OWNER)
-        .thenCompose(
-            info -> {
-              // The reported event is beyond the known end, so it cannot be read to refute it.
-              if (last > info.version()) {
-                return completedFuture(Optional.of(restated(conflict)));
-              }
-              long first = Math.max(checkedTo + 1, KeptEvents.firstVersion(info));
-              return search(first, last, /* onlyLast= */ true, conflict.actualVersion())
-                  .thenApply(
-                      refusal -> {
-                        checkedTo = last; // It matters only if the append is sent again.
-                        return refusal;
-                      });
-            });
+        .thenCompose(info -> {
+          // The reported event is beyond the known end, so it cannot be read to refute it.
+          if (last > info.version()) {
+            return completedFuture(Optional.of(restated(conflict)));
+          }
+          long first = Math.max(checkedTo + 1, KeptEvents.firstVersion(info));
+          return search(first, last, /* onlyLast= */ true, conflict.actualVersion())
+              .thenApply(refusal -> {
+                checkedTo = last; // It matters only if the append is sent again.
+                return refusal;
+              });
+        });
   }
 
   /** Reads backwards. The reported event mostly matches, so the first read asks only for that. */
@@ -133,16 +131,14 @@ final class UpcastCondition {
     return streams
         .stored()
         .readPage(streamId, range, onlyLast ? 1 : PAGE_EVENTS, PAGE_BYTES)
-        .thenCompose(
-            page -> {
-              long next = page.continueFrom().orElse(from - 1);
-              return firstMatch(page.events())
-                  .thenCompose(
-                      match ->
-                          match.isPresent()
-                              ? completedFuture(Optional.of(conflictAt(match.get(), streamVersion)))
-                              : search(first, next, /* onlyLast= */ false, streamVersion));
-            });
+        .thenCompose(page -> {
+          long next = page.continueFrom().orElse(from - 1);
+          return firstMatch(page.events())
+              .thenCompose(match ->
+                  match.isPresent()
+                      ? completedFuture(Optional.of(conflictAt(match.get(), streamVersion)))
+                      : search(first, next, /* onlyLast= */ false, streamVersion));
+        });
   }
 
   private CompletionStage<Optional<VersionedEvent>> firstMatch(List<VersionedEvent> events) {

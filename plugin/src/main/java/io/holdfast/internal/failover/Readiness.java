@@ -107,11 +107,10 @@ public final class Readiness {
   /** Waits for a node that is still connecting. Never fails. */
   private CompletionStage<State> stateOf(ActorRef region) {
     return find(region, name)
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? ask(found.get(), QUESTION).thenApply(answer -> state((Boolean) answer))
-                    : schemaVersion.get().thenCompose(version -> ofEarlierBuild(region, version)))
+        .thenCompose(found ->
+            found.isPresent()
+                ? ask(found.get(), QUESTION).thenApply(answer -> state((Boolean) answer))
+                : schemaVersion.get().thenCompose(version -> ofEarlierBuild(region, version)))
         .exceptionally(failure -> State.UNKNOWN);
   }
 
@@ -122,12 +121,11 @@ public final class Readiness {
     // Without the id of a member, the asker is not taken for a peer.
     Ask anonymous = new Ask("");
     return find(region, formerFailover)
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? ask(found.get(), anonymous)
-                        .thenApply(answer -> state(((Report) answer).isReady()))
-                    : completedFuture(version < FAILOVER_VERSION ? State.READY : State.UNKNOWN));
+        .thenCompose(found ->
+            found.isPresent()
+                ? ask(found.get(), anonymous)
+                    .thenApply(answer -> state(((Report) answer).isReady()))
+                : completedFuture(version < FAILOVER_VERSION ? State.READY : State.UNKNOWN));
   }
 
   private static State state(boolean isReady) {

@@ -135,9 +135,8 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private synchronized Future<ActorRef> choose(
       ActorRef requester, String shard, Map<ActorRef, IndexedSeq<String>> regions) {
     Map<ActorRef, IndexedSeq<String>> candidates = mostReady(regions);
-    promised.forEach(
-        (other, home) ->
-            candidates.computeIfPresent(home, (region, shards) -> plus(shards, other)));
+    promised.forEach((other, home) ->
+        candidates.computeIfPresent(home, (region, shards) -> plus(shards, other)));
     return usual
         .allocateShard(requester, shard, toScala(candidates))
         .flatMap(chosen -> keepOrRetry(chosen, () -> choose(requester, shard, regions)), DIRECT);
@@ -219,15 +218,14 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
 
   @GuardedBy("this")
   private void completeSteps(boolean hasMore, List<ActorRef> hosts, List<String> placed) {
-    stopping.forEach(
-        (region, goesOn) -> {
-          boolean wasWaiting = goesOn.complete(hasMore);
-          if (wasWaiting && !hasMore && region.path().address().hasLocalScope()) {
-            // This node's coordinator moves next, and does not answer for about a second. Let all
-            // regions learn the homes of the shards before that.
-            hosts.forEach(host -> placed.forEach(shard -> locate.accept(host, shard)));
-          }
-        });
+    stopping.forEach((region, goesOn) -> {
+      boolean wasWaiting = goesOn.complete(hasMore);
+      if (wasWaiting && !hasMore && region.path().address().hasLocalScope()) {
+        // This node's coordinator moves next, and does not answer for about a second. Let all
+        // regions learn the homes of the shards before that.
+        hosts.forEach(host -> placed.forEach(shard -> locate.accept(host, shard)));
+      }
+    });
   }
 
   private static List<String> shardsOf(

@@ -104,10 +104,8 @@ record RoutingRule(Resolver resolver, String role) {
     }
     return Optional.of(
         view.suspects().stream()
-            .filter(
-                id ->
-                    decision instanceof Divert
-                        || (decision == All.UNDECIDED && before.contains(id)))
+            .filter(id ->
+                decision instanceof Divert || (decision == All.UNDECIDED && before.contains(id)))
             .collect(toSet()));
   }
 

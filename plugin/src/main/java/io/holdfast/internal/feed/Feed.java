@@ -292,12 +292,11 @@ public final class Feed {
         tables ->
             new StreamGroups(
                 storage, tables, use, filter::includesStream, settings.maxParallelReads());
-    return Source.lazyCompletionStageSource(
-            () ->
-                StreamReads.begin(storage, node, new StreamReads.Reader(range, filter, seen))
-                    .thenCombine(
-                        storage.connect().thenApply(groupsIn),
-                        (scan, groups) -> scan.rows(groups, pages, logged)))
+    return Source.lazyCompletionStageSource(() ->
+            StreamReads.begin(storage, node, new StreamReads.Reader(range, filter, seen))
+                .thenCombine(
+                    storage.connect().thenApply(groupsIn),
+                    (scan, groups) -> scan.rows(groups, pages, logged)))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 

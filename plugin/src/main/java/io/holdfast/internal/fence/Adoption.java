@@ -100,9 +100,8 @@ public final class Adoption {
   CompletionStage<Void> inspectLost(UUID writer) {
     return storage
         .readRevocations(writer)
-        .thenApply(
-            inbox ->
-                inbox.stream().flatMap(one -> one.streams().keySet().stream()).distinct().toList())
+        .thenApply(inbox ->
+            inbox.stream().flatMap(one -> one.streams().keySet().stream()).distinct().toList())
         .thenCompose(ids -> forEachGroup(ids, group -> inspectLost(writer, group)));
   }
 
@@ -115,12 +114,11 @@ public final class Adoption {
   private CompletionStage<?> noteUnproved(String id, StreamOwnership row, UUID formerOwner) {
     return tails
         .proveHead(id, row, formerOwner) // Looks in the logs for its batches up to the head.
-        .thenAccept(
-            proof -> {
-              if (!proof.unproved().isEmpty()) {
-                toLog.add(proof);
-              }
-            });
+        .thenAccept(proof -> {
+          if (!proof.unproved().isEmpty()) {
+            toLog.add(proof);
+          }
+        });
   }
 
   /**
@@ -158,12 +156,11 @@ public final class Adoption {
 
   private CompletionStage<?> suspect(String persistenceId, StreamOwnership row) {
     return unloggedTail(persistenceId, row)
-        .thenAccept(
-            last -> {
-              if (last > 0) {
-                suspects.put(persistenceId, last);
-              }
-            });
+        .thenAccept(last -> {
+          if (last > 0) {
+            suspects.put(persistenceId, last);
+          }
+        });
   }
 
   /** The last sequence number of a departed owner's tail, if it seems unlogged; otherwise 0. */
@@ -189,12 +186,11 @@ public final class Adoption {
 
   private CompletionStage<?> queueIfUnchanged(String persistenceId, StreamOwnership row) {
     return unloggedTail(persistenceId, row)
-        .thenAccept(
-            last -> {
-              if (last.equals(suspects.get(persistenceId))) {
-                toClaim.add(persistenceId);
-              }
-            });
+        .thenAccept(last -> {
+          if (last.equals(suspects.get(persistenceId))) {
+            toClaim.add(persistenceId);
+          }
+        });
   }
 
   /** If a claim stays in doubt, the temporary writer is not retired, so a later sweep finds it. */
@@ -204,10 +200,8 @@ public final class Adoption {
     }
     Writer<?> writer = temporaryWriter.get();
     return tryEach(toClaim, writer::recover) // A recovery claims the stream.
-        .thenCompose(
-            claimed ->
-                tryEach(
-                    epochsToEnd.entrySet(), one -> writer.endEpoch(one.getKey(), one.getValue())))
+        .thenCompose(claimed ->
+            tryEach(epochsToEnd.entrySet(), one -> writer.endEpoch(one.getKey(), one.getValue())))
         .thenCompose(ended -> tryEach(toLog, writer::logAgain))
         .thenRun(writer::close) // Only stops its retries; end() retires it, unless the step fails.
         .thenCompose(
@@ -227,22 +221,20 @@ public final class Adoption {
         id ->
             storage
                 .readOwnership(id)
-                .thenCompose(
-                    row ->
-                        row.isEmpty()
-                            ? CompletableFuture.<Void>completedFuture(null)
-                            : step.apply(id, row.get()).thenAccept(done -> {})));
+                .thenCompose(row ->
+                    row.isEmpty()
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : step.apply(id, row.get()).thenAccept(done -> {})));
   }
 
   /** Never fails, but keeps a failure for {@link #failIfAny}. */
   private <T> CompletionStage<Void> tryEach(
       Collection<T> items, Function<T, CompletionStage<?>> step) {
     return Stages.tryEach(items, step)
-        .exceptionally(
-            failed -> {
-              failure = failed;
-              return null;
-            });
+        .exceptionally(failed -> {
+          failure = failed;
+          return null;
+        });
   }
 
   /** One group after the other, because a group's rows may be large. */

@@ -111,15 +111,14 @@ final class BatchWrite<R> {
         (entry, copy, stored, passFence) ->
             stored
                 .thenCompose(rows -> passFence.get())
-                .thenCompose(
-                    passed ->
-                        prepared.onDecision(
-                            transaction,
-                            decision,
-                            decided ->
-                                decided == Decision.COMMIT
-                                    ? log.append(entry, copy, /* fenced= */ completedFuture(null))
-                                    : failedFuture(aborted(part))));
+                .thenCompose(passed ->
+                    prepared.onDecision(
+                        transaction,
+                        decision,
+                        decided ->
+                            decided == Decision.COMMIT
+                                ? log.append(entry, copy, /* fenced= */ completedFuture(null))
+                                : failedFuture(aborted(part))));
     return placeAndWrite(stream, part, logAfterCommit);
   }
 
@@ -173,23 +172,20 @@ final class BatchWrite<R> {
     stream.beginWrite();
     SizeBound sizes = stream.sizes().then(storage.sizesOf(batch)); // lets readers reserve less
     return StorageException.withoutEffect(bidding.createIfNew(stream))
-        .thenCompose(
-            tenure -> { // This writer's ownership of the stream, with its epoch.
-              stream.beginBatch(tenure.epoch());
-              return insert(stream, batch.with(sizes), next, tenure.epoch(), acknowledgement)
-                  .whenComplete(
-                      (done, failure) -> {
-                        stream.endBatch();
-                        if (failure == null) {
-                          stream.setSizes(sizes);
-                          stream.setLastAuthor(batch.author());
-                          stream.endWrite(
-                              tenure, stream.content().withHighest(batch.lastSequenceNr()));
-                          // Lets the node notice if Cassandra later loses this batch.
-                          stream.reportTo(storage, batch.transaction());
-                        }
-                      });
-            });
+        .thenCompose(tenure -> { // This writer's ownership of the stream, with its epoch.
+          stream.beginBatch(tenure.epoch());
+          return insert(stream, batch.with(sizes), next, tenure.epoch(), acknowledgement)
+              .whenComplete((done, failure) -> {
+                stream.endBatch();
+                if (failure == null) {
+                  stream.setSizes(sizes);
+                  stream.setLastAuthor(batch.author());
+                  stream.endWrite(tenure, stream.content().withHighest(batch.lastSequenceNr()));
+                  // Lets the node notice if Cassandra later loses this batch.
+                  stream.reportTo(storage, batch.transaction());
+                }
+              });
+        });
   }
 
   /**
@@ -237,11 +233,10 @@ final class BatchWrite<R> {
     long fillTo = Math.min(lastFiller, next + maxBatchSize - 1);
     CompletionStage<Void> filled = insertFillers(stream, next, fillTo, epoch, issued);
     return StorageException.withoutEffect(filled) // No event has been sent yet.
-        .thenCompose(
-            done ->
-                fillTo == batch.lastSequenceNr()
-                    ? completedFuture(null)
-                    : insert(stream, batch, fillTo + 1, epoch, acknowledgement));
+        .thenCompose(done ->
+            fillTo == batch.lastSequenceNr()
+                ? completedFuture(null)
+                : insert(stream, batch, fillTo + 1, epoch, acknowledgement));
   }
 
   private CompletionStage<Void> insertFillers(

@@ -84,11 +84,10 @@ final class Bidding {
       String id, StreamOwnership expected, boolean olderReleasesMayRun) {
     return storage
         .readOwnership(id)
-        .thenCompose(
-            row ->
-                row.equals(Optional.of(expected))
-                    ? win(id, expected, olderReleasesMayRun).thenApply(won -> new Outcome(won, row))
-                    : completedFuture(new Outcome(Optional.empty(), row)));
+        .thenCompose(row ->
+            row.equals(Optional.of(expected))
+                ? win(id, expected, olderReleasesMayRun).thenApply(won -> new Outcome(won, row))
+                : completedFuture(new Outcome(Optional.empty(), row)));
   }
 
   /** Older releases ignore bids. If they may run, a conditional write must store the winner. */

@@ -181,16 +181,15 @@ final class CachedStream {
   CompletionStage<Tail> readTail(FenceStorage<?> storage, StreamOwnership row) {
     return storage
         .readTail(persistenceId, row.head(), row.deletedTo())
-        .thenCompose(
-            tail -> {
-              lastAuthor = tail.author();
-              // If the owner has written nothing, the sizes are in the event at its head.
-              CompletionStage<SizeBound> found =
-                  tail.sequenceNr() == 0 && row.head() > row.deletedTo()
-                      ? storage.readSizes(persistenceId, row.head())
-                      : completedFuture(tail.sizes());
-              return found.thenAccept(this::setSizes).thenApply(noted -> tail);
-            });
+        .thenCompose(tail -> {
+          lastAuthor = tail.author();
+          // If the owner has written nothing, the sizes are in the event at its head.
+          CompletionStage<SizeBound> found =
+              tail.sequenceNr() == 0 && row.head() > row.deletedTo()
+                  ? storage.readSizes(persistenceId, row.head())
+                  : completedFuture(tail.sizes());
+          return found.thenAccept(this::setSizes).thenApply(noted -> tail);
+        });
   }
 
   void setLastAuthor(Author latest) {

@@ -142,11 +142,8 @@ final class Claim {
     CompletionStage<Optional<ColdStreams.SealedEnd>> sealedEnd =
         mayBid ? cold.findSealedEnd(stream, previous) : completedFuture(Optional.empty());
     CompletionStage<CachedStream> claim =
-        sealedEnd.thenCompose(
-            end ->
-                end.isPresent()
-                    ? bid(stream, end.get())
-                    : contest(stream, previous, Attempt.FIRST));
+        sealedEnd.thenCompose(end ->
+            end.isPresent() ? bid(stream, end.get()) : contest(stream, previous, Attempt.FIRST));
     return reported(claim, stream, previous, began);
   }
 
@@ -168,9 +165,8 @@ final class Claim {
       CachedStream stream,
       StreamOwnership previous,
       Moment began) {
-    return claim.whenComplete(
-        (claimed, failure) ->
-            listener.claimed(stream.persistenceId, previous, clocks.nanosSince(began), failure));
+    return claim.whenComplete((claimed, failure) ->
+        listener.claimed(stream.persistenceId, previous, clocks.nanosSince(began), failure));
   }
 
   /** The cheap way. A sealed owner writes no more, and has logged all its batches. */
@@ -182,14 +178,13 @@ final class Claim {
     StreamContent content = StreamContent.of(previous, end.head());
     return bidding
         .bid(stream, new Bid(new Owner(writer, epoch), previous.epoch(), end.head()), previous)
-        .thenCompose(
-            outcome ->
-                outcome.won().isPresent()
-                    ? completedFuture(
-                        stream
-                            .endTakeover(outcome.won().get(), content)
-                            .reportTo(storage, /* transaction= */ null))
-                    : contest(stream, outcome.row().orElseThrow(), Attempt.FIRST));
+        .thenCompose(outcome ->
+            outcome.won().isPresent()
+                ? completedFuture(
+                    stream
+                        .endTakeover(outcome.won().get(), content)
+                        .reportTo(storage, /* transaction= */ null))
+                : contest(stream, outcome.row().orElseThrow(), Attempt.FIRST));
   }
 
   /** Begins step 1. The flag holds only until another conditional write sets an epoch. */
@@ -205,11 +200,10 @@ final class Claim {
         .contest(stream.persistenceId, found.claimedEpoch())
         .thenCompose(flagged -> storage.readOwnership(stream.persistenceId))
         .thenApply(Optional::orElseThrow)
-        .thenCompose(
-            row ->
-                row.claimedEpoch() == found.claimedEpoch() && attempt.mayTake().test(row)
-                    ? revokeAndTake(stream, row, attempt)
-                    : retry(stream, attempt));
+        .thenCompose(row ->
+            row.claimedEpoch() == found.claimedEpoch() && attempt.mayTake().test(row)
+                ? revokeAndTake(stream, row, attempt)
+                : retry(stream, attempt));
   }
 
   /** The rest of step 1, and steps 2–5. */
@@ -228,11 +222,10 @@ final class Claim {
   private CompletionStage<CachedStream> proveAndTake(
       CachedStream stream, StreamOwnership previous, End end, Moment revokedAt, Attempt attempt) {
     return prove(previous, end)
-        .thenCompose(
-            proved ->
-                clocks.hasPassed(Fence.MAX_DELAY, revokedAt)
-                    ? retry(stream, attempt)
-                    : take(stream, previous, end.head(), proved, attempt));
+        .thenCompose(proved ->
+            clocks.hasPassed(Fence.MAX_DELAY, revokedAt)
+                ? retry(stream, attempt)
+                : take(stream, previous, end.head(), proved, attempt));
   }
 
   private CompletionStage<Void> revoke(String persistenceId, StreamOwnership previous) {
@@ -258,11 +251,10 @@ final class Claim {
     }
     return storage
         .epochAfter(persistenceId, previous.head())
-        .thenCompose(
-            epochOfNextRow ->
-                epochOfNextRow == previous.epoch()
-                    ? completedFuture(null)
-                    : storage.clearAfter(persistenceId, previous.head(), previous.epoch() - 1));
+        .thenCompose(epochOfNextRow ->
+            epochOfNextRow == previous.epoch()
+                ? completedFuture(null)
+                : storage.clearAfter(persistenceId, previous.head(), previous.epoch() - 1));
   }
 
   /** Step 3. The stream ends with its tail if that is whole and not aborted, or else before it. */
@@ -275,11 +267,10 @@ final class Claim {
     return wholeBatch
         .thenCompose(whole -> requireNoLoss(persistenceId, previous, tail, whole))
         .thenCompose(this::unlessAborted)
-        .thenCompose(
-            kept ->
-                kept.isPresent()
-                    ? completedFuture(new End(tail.sequenceNr(), kept))
-                    : endAt(persistenceId, previous, headWithoutTail));
+        .thenCompose(kept ->
+            kept.isPresent()
+                ? completedFuture(new End(tail.sequenceNr(), kept))
+                : endAt(persistenceId, previous, headWithoutTail));
   }
 
   private CompletionStage<Optional<StoredBatch>> requireNoLoss(
@@ -332,13 +323,12 @@ final class Claim {
     }
     return logSearch
         .findSuccessor(end.lastBatch().orElseThrow().writer(), lastEntry.get())
-        .thenCompose(
-            next ->
-                next.isEmpty()
-                    ? completedFuture(proved)
-                    : losses
-                        .isLost(previous, next.get())
-                        .thenCompose(lost -> lost ? refuse(next.get()) : completedFuture(proved)));
+        .thenCompose(next ->
+            next.isEmpty()
+                ? completedFuture(proved)
+                : losses
+                    .isLost(previous, next.get())
+                    .thenCompose(lost -> lost ? refuse(next.get()) : completedFuture(proved)));
   }
 
   /** Step 4. */
@@ -359,11 +349,10 @@ final class Claim {
     return listed
         .thenCompose(done -> storage.takeOwnership(stream.persistenceId, taken, previous))
         // The row may have been stored and replaced since. The next attempt assumes nothing.
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof StreamTakenException
-                    ? completedFuture(false)
-                    : CompletableFuture.failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof StreamTakenException
+                ? completedFuture(false)
+                : CompletableFuture.failedFuture(failure))
         .thenCompose(
             won -> won ? finish(stream, previous, epoch, head, proved) : retry(stream, attempt));
   }
@@ -379,11 +368,10 @@ final class Claim {
         .clearAfter(stream.persistenceId, head, epoch - 1)
         .thenCompose(cleared -> endDeletion(stream.persistenceId, previous, epoch))
         .thenCompose(purged -> ownLog.adopt(proved.unproved()))
-        .thenApply(
-            adopted ->
-                stream
-                    .endTakeover(Tenure.byClaim(epoch), StreamContent.of(previous, head))
-                    .reportTo(storage, /* transaction= */ null));
+        .thenApply(adopted ->
+            stream
+                .endTakeover(Tenure.byClaim(epoch), StreamContent.of(previous, head))
+                .reportTo(storage, /* transaction= */ null));
   }
 
   /** Removes the rows that an interrupted deletion has left. */
@@ -394,11 +382,10 @@ final class Claim {
         ? completedFuture(null)
         : storage
             .firstUndeleted(persistenceId, deletedTo)
-            .thenCompose(
-                first ->
-                    first == 0 // No deleted row is left.
-                        ? completedFuture(null)
-                        : storage.deleteEvents(persistenceId, first - 1, deletedTo, epoch));
+            .thenCompose(first ->
+                first == 0 // No deleted row is left.
+                    ? completedFuture(null)
+                    : storage.deleteEvents(persistenceId, first - 1, deletedTo, epoch));
   }
 
   private CompletionStage<CachedStream> retry(CachedStream stream, Attempt attempt) {

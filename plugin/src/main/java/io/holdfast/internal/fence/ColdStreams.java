@@ -99,9 +99,8 @@ final class ColdStreams {
             ? completedFuture(Tail.NONE)
             : storage.readTail(id, end.head(), end.row().deletedTo());
     return later
-        .thenCompose(
-            tail ->
-                tail.equals(Tail.NONE) ? checkRow(stream, end, preview) : completedFuture(false))
+        .thenCompose(tail ->
+            tail.equals(Tail.NONE) ? checkRow(stream, end, preview) : completedFuture(false))
         .thenApply(same -> same ? Optional.of(end.state(stream.sizes())) : Optional.empty());
   }
 
@@ -126,18 +125,16 @@ final class ColdStreams {
       BiFunction<Tail, End, CompletionStage<Boolean>> check) {
     return stream
         .readTail(storage, row)
-        .thenCompose(
-            tail -> {
-              End end = endOf(row, tail, seal);
-              return check
-                  .apply(tail, end)
-                  .thenApply(holds -> holds ? Optional.of(end) : Optional.<End>empty());
-            })
-        .thenApply(
-            end -> {
-              stream.foundColdEnd(end.orElse(null));
-              return end;
-            });
+        .thenCompose(tail -> {
+          End end = endOf(row, tail, seal);
+          return check
+              .apply(tail, end)
+              .thenApply(holds -> holds ? Optional.of(end) : Optional.<End>empty());
+        })
+        .thenApply(end -> {
+          stream.foundColdEnd(end.orElse(null));
+          return end;
+        });
   }
 
   /** Checks the last batch, the last deletion, and then the row again. */
@@ -224,11 +221,10 @@ final class ColdStreams {
         tail.single() == null
             ? storage.readWholeTail(id, tail, row.deletedTo())
             : completedFuture(Optional.of(tail.single())); // Its only row is read already.
-    return whole.thenCompose(
-        batch ->
-            batch.isPresent()
-                ? judgeLastBatch(LastBatch.of(batch.get()), row, isSealed)
-                : completedFuture(false));
+    return whole.thenCompose(batch ->
+        batch.isPresent()
+            ? judgeLastBatch(LastBatch.of(batch.get()), row, isSealed)
+            : completedFuture(false));
   }
 
   /** An interrupted deletion needs a claim now: the stream might never be written again. */

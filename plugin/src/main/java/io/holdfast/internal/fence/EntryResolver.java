@@ -66,39 +66,35 @@ public final class EntryResolver {
       return completedFuture(Verdict.VALID);
     }
     return readVerdict(entry)
-        .thenCompose(
-            first ->
-                first == Verdict.MISSING ? decideMissing(writer, entry) : completedFuture(first));
+        .thenCompose(first ->
+            first == Verdict.MISSING ? decideMissing(writer, entry) : completedFuture(first));
   }
 
   private CompletionStage<Verdict> readVerdict(LogEntry entry) {
     return reads
         .read(entry.persistenceId())
-        .thenCompose(
-            settled -> {
-              if (settled.sequenceNr() >= entry.lastSequenceNr()) {
-                return isInHistory(entry)
-                    .thenApply(stands -> stands ? Verdict.VALID : Verdict.VOID);
-              }
-              // During a claim, the last batch is in doubt. It may be the entry's batch.
-              StoredBatch last = settled.requireNoSuspectedLoss().inDoubt();
-              boolean endsBefore =
-                  settled.complete() // no batch is in doubt
-                      || (last != null && last.entry().lastSequenceNr() < entry.firstSequenceNr());
-              return completedFuture(endsBefore ? Verdict.MISSING : Verdict.IN_DOUBT);
-            });
+        .thenCompose(settled -> {
+          if (settled.sequenceNr() >= entry.lastSequenceNr()) {
+            return isInHistory(entry).thenApply(stands -> stands ? Verdict.VALID : Verdict.VOID);
+          }
+          // During a claim, the last batch is in doubt. It may be the entry's batch.
+          StoredBatch last = settled.requireNoSuspectedLoss().inDoubt();
+          boolean endsBefore =
+              settled.complete() // no batch is in doubt
+                  || (last != null && last.entry().lastSequenceNr() < entry.firstSequenceNr());
+          return completedFuture(endsBefore ? Verdict.MISSING : Verdict.IN_DOUBT);
+        });
   }
 
   /** Revokes the writer if allowed, and then reads again: a batch that is still missing is void. */
   private CompletionStage<Verdict> decideMissing(UUID writer, LogEntry entry) {
     return hasEnded(writer, entry.persistenceId(), entry.epoch())
         .thenCompose(ended -> ended || !revokes ? completedFuture(ended) : tryRevoke(writer, entry))
-        .thenCompose(
-            hasEndedNow ->
-                hasEndedNow
-                    ? readVerdict(entry)
-                        .thenApply(again -> again == Verdict.MISSING ? Verdict.VOID : again)
-                    : completedFuture(revokes ? Verdict.UNREVOKED : Verdict.MISSING));
+        .thenCompose(hasEndedNow ->
+            hasEndedNow
+                ? readVerdict(entry)
+                    .thenApply(again -> again == Verdict.MISSING ? Verdict.VOID : again)
+                : completedFuture(revokes ? Verdict.UNREVOKED : Verdict.MISSING));
   }
 
   private CompletionStage<Boolean> tryRevoke(UUID writer, LogEntry entry) {
@@ -133,11 +129,10 @@ public final class EntryResolver {
   private CompletionStage<Boolean> isInHistory(LogEntry entry) {
     return storage
         .readBatch(entry.persistenceId(), entry.lastSequenceNr())
-        .thenCompose(
-            batch ->
-                batch.isPresent()
-                    ? completedFuture(batch.get().entry().isSame(entry))
-                    : shouldHaveRows(entry));
+        .thenCompose(batch ->
+            batch.isPresent()
+                ? completedFuture(batch.get().entry().isSame(entry))
+                : shouldHaveRows(entry));
   }
 
   private CompletionStage<Boolean> shouldHaveRows(LogEntry entry) {

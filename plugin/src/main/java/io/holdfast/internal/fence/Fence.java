@@ -106,12 +106,11 @@ final class Fence {
    */
   CompletionStage<Void> confirmLog() {
     return StorageException.ofUnknownEffect(noticeReads.join(this))
-        .thenAccept(
-            read -> {
-              if (isLogClosed() || isExpired()) {
-                throw new StorageException(LOG_CLOSED + "; try again", Effect.UNKNOWN);
-              }
-            });
+        .thenAccept(read -> {
+          if (isLogClosed() || isExpired()) {
+            throw new StorageException(LOG_CLOSED + "; try again", Effect.UNKNOWN);
+          }
+        });
   }
 
   boolean isLogClosed() {

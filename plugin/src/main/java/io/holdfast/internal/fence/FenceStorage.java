@@ -86,26 +86,24 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   default CompletionStage<Boolean> takeOwnership(
       String persistenceId, StreamOwnership next, StreamOwnership previous) {
     return replaceRow(persistenceId, next, previous)
-        .thenCompose(
-            update ->
-                update.wasApplied() || !update.wasRepeated()
-                    ? CompletableFuture.completedFuture(update.wasApplied())
-                    : confirmEarlierAttempt(persistenceId, next));
+        .thenCompose(update ->
+            update.wasApplied() || !update.wasRepeated()
+                ? CompletableFuture.completedFuture(update.wasApplied())
+                : confirmEarlierAttempt(persistenceId, next));
   }
 
   private CompletionStage<Boolean> confirmEarlierAttempt(
       String persistenceId, StreamOwnership next) {
     return StorageException.ofUnknownEffect(readOwnership(persistenceId))
-        .thenApply(
-            row -> {
-              if (row.filter(next::isUnchangedIn).isEmpty()) {
-                throw new StreamTakenException(
-                    "another writer has changed stream '%s' while a write of its row got no answer"
-                        .formatted(persistenceId),
-                    StorageException.Effect.UNKNOWN);
-              }
-              return true;
-            });
+        .thenApply(row -> {
+          if (row.filter(next::isUnchangedIn).isEmpty()) {
+            throw new StreamTakenException(
+                "another writer has changed stream '%s' while a write of its row got no answer"
+                    .formatted(persistenceId),
+                StorageException.Effect.UNKNOWN);
+          }
+          return true;
+        });
   }
 
   /** Stores a deletion and the actor's opaque data, if the stream still has the expected epoch. */

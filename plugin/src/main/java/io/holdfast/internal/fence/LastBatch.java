@@ -117,9 +117,8 @@ record LastBatch(String persistenceId, UUID writer, long epoch, @Nullable UUID t
         ? of(whole).readDirectEvidence(storage, /* isSealed= */ false)
         : new PartDecisions(storage)
             .isCommitted(whole)
-            .thenApply(
-                committed ->
-                    committed ? new Evidence(Set.of(transaction), List.of()) : Evidence.NONE);
+            .thenApply(committed ->
+                committed ? new Evidence(Set.of(transaction), List.of()) : Evidence.NONE);
   }
 
   /**

@@ -78,12 +78,11 @@ public final class LostBatches {
   private CompletionStage<Optional<Lost>> findByHeaders(String id, StreamOwnership row, Tail tail) {
     return storage
         .readRemains(id, tail)
-        .thenCompose(
-            batch ->
-                batch.isPresent() && row.hasEpoch(batch.get().entry().epoch())
-                    ? logs.find(batch.get())
-                        .thenCompose(found -> judge(row, batch.get(), found, Outcome.ACKNOWLEDGED))
-                    : requireKnownEpoch(id, row, batch.map(one -> one.entry().epoch()).orElse(0L)));
+        .thenCompose(batch ->
+            batch.isPresent() && row.hasEpoch(batch.get().entry().epoch())
+                ? logs.find(batch.get())
+                    .thenCompose(found -> judge(row, batch.get(), found, Outcome.ACKNOWLEDGED))
+                : requireKnownEpoch(id, row, batch.map(one -> one.entry().epoch()).orElse(0L)));
   }
 
   /** A stream's row names each epoch before its first event, so a later read of it must know it. */
@@ -94,11 +93,10 @@ public final class LostBatches {
     }
     return storage
         .readOwnership(id)
-        .thenCompose(
-            now ->
-                now.filter(later -> later.epoch() < epoch).isPresent()
-                    ? CompletableFuture.failedFuture(unknownEpoch(id, row, epoch))
-                    : none());
+        .thenCompose(now ->
+            now.filter(later -> later.epoch() < epoch).isPresent()
+                ? CompletableFuture.failedFuture(unknownEpoch(id, row, epoch))
+                : none());
   }
 
   /** The failure of a claim or a reader that meets an event which no owner can have written. */
@@ -122,12 +120,11 @@ public final class LostBatches {
     LogEntry entry = found.map(Found::entry).orElse(batch.entry());
     return readOutcome(batch, found, ifExpired)
         .thenApply(outcome -> new Lost(entry, batch.writer(), found, outcome))
-        .thenCompose(
-            loss ->
-                loss.outcome() == Outcome.VOID
-                    ? none()
-                    : isLost(row, entry)
-                        .thenApply(lost -> lost ? Optional.of(loss) : Optional.empty()));
+        .thenCompose(loss ->
+            loss.outcome() == Outcome.VOID
+                ? none()
+                : isLost(row, entry)
+                    .thenApply(lost -> lost ? Optional.of(loss) : Optional.empty()));
   }
 
   private CompletionStage<Outcome> readOutcome(
@@ -156,9 +153,8 @@ public final class LostBatches {
         .thenApply(before -> batchesOfOwners(id, row, before, end + 1, tail.headerlessTo()))
         .thenCompose(batches -> Stages.results(batches, this::findTraces))
         .thenApply(all -> matchingOrAll(all, one -> one.logged.isPresent() || one.isUnlogged))
-        .thenCompose(
-            guesses ->
-                Stages.results(guesses, one -> judge(row, one.batch, one.logged, Outcome.OPEN)))
+        .thenCompose(guesses ->
+            Stages.results(guesses, one -> judge(row, one.batch, one.logged, Outcome.OPEN)))
         .thenApply(lost -> lost.stream().flatMap(Optional::stream).findFirst());
   }
 
@@ -202,13 +198,12 @@ public final class LostBatches {
     Tail tail = new Tail(batch.firstSequenceNr(), batch.lastSequenceNr());
     return storage
         .readWholeTail(persistenceId, tail, row.deletedTo())
-        .thenCompose(
-            whole ->
-                whole.isPresent()
-                    ? completedFuture(false)
-                    : storage
-                        .readOwnership(persistenceId)
-                        .thenApply(now -> now.filter(isUnchanged).isPresent()));
+        .thenCompose(whole ->
+            whole.isPresent()
+                ? completedFuture(false)
+                : storage
+                    .readOwnership(persistenceId)
+                    .thenApply(now -> now.filter(isUnchanged).isPresent()));
   }
 
   /** The failure of a claim that would clear the batch. */

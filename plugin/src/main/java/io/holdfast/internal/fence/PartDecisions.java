@@ -56,12 +56,11 @@ public final class PartDecisions {
       FenceStorage<?> storage, UUID transaction, StoredBatch part) {
     return storage
         .readDecision(transaction)
-        .thenCompose(
-            stored ->
-                new PartDecisions(storage)
-                    .find(transaction, part, stored)
-                    .thenApply(answer -> isCommit(answer, transaction, part))
-                    .thenCompose(committed -> complete(storage, transaction, stored, committed)));
+        .thenCompose(stored ->
+            new PartDecisions(storage)
+                .find(transaction, part, stored)
+                .thenApply(answer -> isCommit(answer, transaction, part))
+                .thenCompose(committed -> complete(storage, transaction, stored, committed)));
   }
 
   private static CompletionStage<Decision> complete(
@@ -101,15 +100,13 @@ public final class PartDecisions {
       return completedFuture(Answer.COMMITTED);
     }
     return logs.find(part)
-        .thenApply(
-            entry ->
-                entry.filter(one -> stored.isEmpty() || one.outcome() != LogSearch.Outcome.VOID))
+        .thenApply(entry ->
+            entry.filter(one -> stored.isEmpty() || one.outcome() != LogSearch.Outcome.VOID))
         .thenCompose(entry -> entry.isPresent() ? completedFuture(true) : isSealed(part))
-        .thenCompose(
-            proven ->
-                proven || stored.isPresent()
-                    ? completedFuture(Answer.of(proven))
-                    : readAgainIfExpired(transaction, part));
+        .thenCompose(proven ->
+            proven || stored.isPresent()
+                ? completedFuture(Answer.of(proven))
+                : readAgainIfExpired(transaction, part));
   }
 
   private CompletionStage<Boolean> isSealed(StoredBatch part) {
@@ -117,26 +114,24 @@ public final class PartDecisions {
     Owner author = new Owner(part.writer(), part.entry().epoch());
     return storage
         .readSeal(part.writer())
-        .thenCompose(
-            seal ->
-                seal.isPresent() && seal.get().covers(id)
-                    ? storage
-                        .readOwnership(id)
-                        .thenApply(row -> row.isPresent() && row.get().owners().contains(author))
-                    : completedFuture(false));
+        .thenCompose(seal ->
+            seal.isPresent() && seal.get().covers(id)
+                ? storage
+                    .readOwnership(id)
+                    .thenApply(row -> row.isPresent() && row.get().owners().contains(author))
+                : completedFuture(false));
   }
 
   /** The transaction may have been decided since the first read. */
   private CompletionStage<Answer> readAgainIfExpired(UUID transaction, StoredBatch part) {
     return logs.wasInDeletedRows(part)
-        .thenCompose(
-            expired ->
-                expired
-                    ? storage
-                        .readDecision(transaction)
-                        .thenApply(
-                            now -> now.isEmpty() ? Answer.LOST : Answer.of(now.equals(COMMITTED)))
-                    : completedFuture(Answer.UNCOMMITTED));
+        .thenCompose(expired ->
+            expired
+                ? storage
+                    .readDecision(transaction)
+                    .thenApply(
+                        now -> now.isEmpty() ? Answer.LOST : Answer.of(now.equals(COMMITTED)))
+                : completedFuture(Answer.UNCOMMITTED));
   }
 
   private static DamageException lost(UUID transaction, StoredBatch part) {

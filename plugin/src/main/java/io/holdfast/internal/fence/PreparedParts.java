@@ -35,13 +35,12 @@ final class PreparedParts {
     CompletionStage<Void> acted = known.thenCompose(action);
     return decision
         .get()
-        .handle(
-            (heard, failure) -> {
-              undecided.remove(transaction, ofAny);
-              return failure == null
-                  ? DeferredActions.getAndRun(() -> ofAny.complete(heard))
-                  : known.completeExceptionally(failure);
-            })
+        .handle((heard, failure) -> {
+          undecided.remove(transaction, ofAny);
+          return failure == null
+              ? DeferredActions.getAndRun(() -> ofAny.complete(heard))
+              : known.completeExceptionally(failure);
+        })
         .thenCompose(done -> acted);
   }
 }

@@ -35,12 +35,11 @@ public final class Preview {
     }
     isShown = true;
     onShown.accept(state);
-    return check.thenApply(
-        holds -> {
-          if (holds) {
-            onConfirmed.run();
-          }
-          return holds;
-        });
+    return check.thenApply(holds -> {
+      if (holds) {
+        onConfirmed.run();
+      }
+      return holds;
+    });
   }
 }

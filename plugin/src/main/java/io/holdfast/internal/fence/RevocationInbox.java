@@ -107,13 +107,12 @@ final class RevocationInbox {
     return Stages.oneByOne(
             unclaimedOf(revocation).entrySet(),
             lost -> releaseIfClaimed(revocation, lost.getKey(), lost.getValue()))
-        .thenCompose(
-            done ->
-                unclaimedOf(revocation).isEmpty()
-                    ? storage
-                        .deleteRevocation(writer, revocation)
-                        .thenAccept(deleted -> forget(revocation))
-                    : completedFuture(null));
+        .thenCompose(done ->
+            unclaimedOf(revocation).isEmpty()
+                ? storage
+                    .deleteRevocation(writer, revocation)
+                    .thenAccept(deleted -> forget(revocation))
+                : completedFuture(null));
   }
 
   /** A claim is complete when its conditional write has stored an epoch above the revoked one. */

@@ -196,11 +196,10 @@ final class RowChange {
         storage
             .readOwnership(stream.persistenceId)
             .thenApply(Optional::orElseThrow)
-            .thenCompose(
-                row ->
-                    row.claimedEpoch() == known.epoch()
-                        ? claim.run(stream, row)
-                        : StreamLoader.lost(stream, listener)) // fails
+            .thenCompose(row ->
+                row.claimedEpoch() == known.epoch()
+                    ? claim.run(stream, row)
+                    : StreamLoader.lost(stream, listener)) // fails
             // Fails if the claim began again, and took a stream that another writer has changed.
             .thenCompose(claimed -> StreamLoader.unchanged(claimed, known, listener)));
   }

@@ -59,13 +59,12 @@ final class Seals {
         .thenCompose(
             seal -> seal.isPresent() ? ifLogIsThere(writer, seal.get()) : completedFuture(seal))
         .exceptionally(failure -> Optional.empty())
-        .thenAccept(
-            seal -> {
-              if (seal.isEmpty()) {
-                seals.remove(writer, answer);
-              }
-              answer.complete(seal);
-            });
+        .thenAccept(seal -> {
+          if (seal.isEmpty()) {
+            seals.remove(writer, answer);
+          }
+          answer.complete(seal);
+        });
     return answer;
   }
 

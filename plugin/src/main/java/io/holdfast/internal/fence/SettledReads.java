@@ -62,13 +62,12 @@ public final class SettledReads {
   private CompletionStage<SettledStream> read(String id, boolean continuesInLogs) {
     return storage
         .readOwnership(id)
-        .thenCompose(
-            row ->
-                row.isEmpty()
-                    ? completedFuture(SettledStream.NOTHING)
-                    : readAfterHead(id, row.get())
-                        .thenCompose(
-                            settled -> resolveDoubtByLog(row.get(), settled, continuesInLogs)));
+        .thenCompose(row ->
+            row.isEmpty()
+                ? completedFuture(SettledStream.NOTHING)
+                : readAfterHead(id, row.get())
+                    .thenCompose(
+                        settled -> resolveDoubtByLog(row.get(), settled, continuesInLogs)));
   }
 
   /**
@@ -82,17 +81,16 @@ public final class SettledReads {
       return completedFuture(settled);
     }
     return readLogOutcome(batch, continuesInLogs)
-        .thenApply(
-            outcome -> {
-              if (LastBatch.of(batch).verdictByOutcome(row, outcome) == Verdict.SETTLED) {
-                return settled.resolvedAt(batch.entry().lastSequenceNr());
-              }
-              // Lets this node's journal claim the stream, in case the claimer has died.
-              storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
-              return continuesInLogs && outcome == Outcome.VOID
-                  ? settled.resolvedAt(settled.sequenceNr())
-                  : settled;
-            });
+        .thenApply(outcome -> {
+          if (LastBatch.of(batch).verdictByOutcome(row, outcome) == Verdict.SETTLED) {
+            return settled.resolvedAt(batch.entry().lastSequenceNr());
+          }
+          // Lets this node's journal claim the stream, in case the claimer has died.
+          storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
+          return continuesInLogs && outcome == Outcome.VOID
+              ? settled.resolvedAt(settled.sequenceNr())
+              : settled;
+        });
   }
 
   /**
@@ -110,12 +108,11 @@ public final class SettledReads {
             : logs.find(batch); // only near the position that the batch names
     return entry
         .thenApply(found -> found.map(LogSearch.Found::outcome).orElse(Outcome.VOID))
-        .thenCompose(
-            outcome ->
-                outcome != Outcome.VOID
-                    ? completedFuture(outcome)
-                    : logs.wasInDeletedRows(batch) // Retention may have deleted its entry.
-                        .thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
+        .thenCompose(outcome ->
+            outcome != Outcome.VOID
+                ? completedFuture(outcome)
+                : logs.wasInDeletedRows(batch) // Retention may have deleted its entry.
+                    .thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
   }
 
   private CompletionStage<SettledStream> readAfterHead(String id, StreamOwnership row) {
@@ -123,30 +120,27 @@ public final class SettledReads {
         row.deletedTo() > row.head()
             ? completedFuture(row.epoch()) // The event after the head is deleted: skip its check.
             : storage.epochAfter(id, row.head());
-    return epochAfterHead.thenCompose(
-        epoch -> {
-          boolean hasGap = epoch == 0; // No row directly follows the head.
-          if (!hasGap && !row.hasEpoch(epoch)) {
-            return endBeforeOtherEpoch(id, row, epoch);
-          }
-          return storage
-              .readTail(id, row.head(), row.deletedTo())
-              .thenCompose(
-                  tail -> hasGap ? checkAfterGap(id, row, tail) : checkTail(id, row, tail));
-        });
+    return epochAfterHead.thenCompose(epoch -> {
+      boolean hasGap = epoch == 0; // No row directly follows the head.
+      if (!hasGap && !row.hasEpoch(epoch)) {
+        return endBeforeOtherEpoch(id, row, epoch);
+      }
+      return storage
+          .readTail(id, row.head(), row.deletedTo())
+          .thenCompose(tail -> hasGap ? checkAfterGap(id, row, tail) : checkTail(id, row, tail));
+    });
   }
 
   /** A row of a former epoch will be cleared. One of a later epoch needs a change of the row. */
   private CompletionStage<SettledStream> endBeforeOtherEpoch(
       String id, StreamOwnership row, long epoch) {
     return endAtHead(id, row)
-        .thenApply(
-            settled -> {
-              if (settled.complete() && epoch > row.epoch()) {
-                throw LostBatches.unknownEpoch(id, row, epoch);
-              }
-              return settled;
-            });
+        .thenApply(settled -> {
+          if (settled.complete() && epoch > row.epoch()) {
+            throw LostBatches.unknownEpoch(id, row, epoch);
+          }
+          return settled;
+        });
   }
 
   /**
@@ -202,9 +196,8 @@ public final class SettledReads {
         .readWholeTail(id, tail, row.deletedTo())
         // A new owner's batch may have replaced the tail, even in the epoch of a bid that lost.
         .thenApply(found -> found.filter(one -> one.entry().lastSequenceNr() == tail.sequenceNr()))
-        .thenCompose(
-            whole ->
-                unlessLost(id, row, tail, whole.isPresent(), () -> settle(id, row, tail, whole)));
+        .thenCompose(whole ->
+            unlessLost(id, row, tail, whole.isPresent(), () -> settle(id, row, tail, whole)));
   }
 
   /** Ends the stream before or after its tail. If the tail lacks rows, {@code whole} is empty. */
@@ -217,14 +210,12 @@ public final class SettledReads {
     LastBatch batch = LastBatch.of(whole.get());
     return LastBatch.readEvidence(storage, whole.get())
         .thenCompose(evidence -> judge(batch, row, evidence))
-        .thenCompose(
-            verdict ->
-                switch (verdict) {
-                  case SETTLED ->
-                      completedFuture(upTo(row, tail.sequenceNr(), /* complete= */ true));
-                  case UNCOMMITTED -> endAt(id, row, beforeTail);
-                  case IN_DOUBT -> completedFuture(inDoubt(row, beforeTail, whole.get()));
-                });
+        .thenCompose(verdict ->
+            switch (verdict) {
+              case SETTLED -> completedFuture(upTo(row, tail.sequenceNr(), /* complete= */ true));
+              case UNCOMMITTED -> endAt(id, row, beforeTail);
+              case IN_DOUBT -> completedFuture(inDoubt(row, beforeTail, whole.get()));
+            });
   }
 
   /** A batch is settled only if a second read of the stream's row still shows its epoch. */

@@ -113,13 +113,12 @@ final class StreamLoader {
         stream.epoch() == 0
             ? completedFuture(Optional.empty())
             : StorageException.withoutEffect(storage.readOwnership(stream.persistenceId));
-    return read.thenAccept(
-        row -> {
-          if (row.filter(found -> found.hasEpoch(stream.epoch())).isEmpty()) {
-            stream.lose(stream.epoch()); // No effect in epoch 0: there is no ownership to lose.
-          }
-          stream.era = era;
-        });
+    return read.thenAccept(row -> {
+      if (row.filter(found -> found.hasEpoch(stream.epoch())).isEmpty()) {
+        stream.lose(stream.epoch()); // No effect in epoch 0: there is no ownership to lose.
+      }
+      stream.era = era;
+    });
   }
 
   /**
@@ -146,16 +145,14 @@ final class StreamLoader {
   CompletionStage<?> endEpoch(CachedStream stream, long epoch) {
     return storage
         .readOwnership(stream.persistenceId)
-        .thenCompose(
-            row ->
-                row.isPresent() && row.get().hasEpoch(epoch)
-                    ? claim.endEpoch(stream, row.get(), epoch)
-                    : completedFuture(stream))
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof StreamTakenException
-                    ? completedFuture(stream)
-                    : failedFuture(failure));
+        .thenCompose(row ->
+            row.isPresent() && row.get().hasEpoch(epoch)
+                ? claim.endEpoch(stream, row.get(), epoch)
+                : completedFuture(stream))
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof StreamTakenException
+                ? completedFuture(stream)
+                : failedFuture(failure));
   }
 
   /** Answers a query from the cache if a fence read confirms it, and otherwise from storage. */
@@ -167,13 +164,12 @@ final class StreamLoader {
 
   private CompletionStage<FoundStream> readUnowned(CachedStream stream, Preview preview) {
     return cold.readAgain(stream, preview) // the previous query's result, if it still holds
-        .thenCompose(
-            unchanged ->
-                unchanged.isPresent()
-                    ? completedFuture(new FoundStream(unchanged.get(), /* isRecovered= */ false))
-                    : storage
-                        .readOwnership(stream.persistenceId)
-                        .thenCompose(row -> readOrRecover(stream, row, preview)));
+        .thenCompose(unchanged ->
+            unchanged.isPresent()
+                ? completedFuture(new FoundStream(unchanged.get(), /* isRecovered= */ false))
+                : storage
+                    .readOwnership(stream.persistenceId)
+                    .thenCompose(row -> readOrRecover(stream, row, preview)));
   }
 
   /** Reads another writer's stream if possible. Recovers an own one, to resolve writes in doubt. */
@@ -188,12 +184,11 @@ final class StreamLoader {
         isOwnWriter(row.get()::names) // as the owner, or as a bidder
             ? completedFuture(Optional.empty())
             : cold.read(stream, row.get(), preview);
-    return settled.thenCompose(
-        state ->
-            state.isPresent()
-                ? completedFuture(new FoundStream(state.get(), /* isRecovered= */ false))
-                : resumeOrClaim(stream, row, /* isRecovery= */ true)
-                    .thenApply(StreamLoader::asRecovered));
+    return settled.thenCompose(state ->
+        state.isPresent()
+            ? completedFuture(new FoundStream(state.get(), /* isRecovered= */ false))
+            : resumeOrClaim(stream, row, /* isRecovery= */ true)
+                .thenApply(StreamLoader::asRecovered));
   }
 
   private static FoundStream asRecovered(CachedStream stream) {
@@ -336,22 +331,21 @@ final class StreamLoader {
       Tail tail, CachedStream stream, StreamOwnership row, boolean isRecovery) {
     return storage
         .readOwnership(stream.persistenceId)
-        .thenCompose(
-            rowAfterTail -> {
-              if (!rowAfterTail.equals(Optional.of(row))) {
-                return refresh(stream, isRecovery);
-              }
-              if (tail.hasHeaderlessRows()) {
-                // Incomplete event rows follow the last batch. They lack the column `header`, which
-                // names a row's batch. The next batch gets their sequence numbers, and Cassandra
-                // would merge its cells with theirs. A claim deletes them, and begins a new epoch.
-                return isRecovery ? claim.run(stream, row) : refuse(stream);
-              }
-              // The tail is searched only after settledTo, the higher of the row's head and
-              // deletedTo. If this epoch has no batch, or all are deleted, the stream ends there.
-              long highest = Math.max(tail.sequenceNr(), row.settledTo());
-              StreamContent content = StreamContent.of(row, highest);
-              return completedFuture(stream.foundOwned(Tenure.of(row), content));
-            });
+        .thenCompose(rowAfterTail -> {
+          if (!rowAfterTail.equals(Optional.of(row))) {
+            return refresh(stream, isRecovery);
+          }
+          if (tail.hasHeaderlessRows()) {
+            // Incomplete event rows follow the last batch. They lack the column `header`, which
+            // names a row's batch. The next batch gets their sequence numbers, and Cassandra
+            // would merge its cells with theirs. A claim deletes them, and begins a new epoch.
+            return isRecovery ? claim.run(stream, row) : refuse(stream);
+          }
+          // The tail is searched only after settledTo, the higher of the row's head and
+          // deletedTo. If this epoch has no batch, or all are deleted, the stream ends there.
+          long highest = Math.max(tail.sequenceNr(), row.settledTo());
+          StreamContent content = StreamContent.of(row, highest);
+          return completedFuture(stream.foundOwned(Tenure.of(row), content));
+        });
   }
 }

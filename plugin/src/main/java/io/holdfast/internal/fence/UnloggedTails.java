@@ -46,12 +46,11 @@ final class UnloggedTails {
         .readLastBatches(streams)
         .thenCompose(this::idsWithCertainOutcome)
         .thenCompose(this::withoutRecordedUnlogged)
-        .thenApply(
-            logged -> {
-              Map<String, StreamOwnership> rest = new HashMap<>(streams);
-              rest.keySet().removeAll(logged);
-              return rest;
-            })
+        .thenApply(logged -> {
+          Map<String, StreamOwnership> rest = new HashMap<>(streams);
+          rest.keySet().removeAll(logged);
+          return rest;
+        })
         .exceptionally(failure -> streams);
   }
 
@@ -61,9 +60,8 @@ final class UnloggedTails {
     }
     return storage
         .withUnloggedBatches(certain)
-        .thenApply(
-            unlogged ->
-                certain.stream().filter(id -> !unlogged.contains(id)).collect(Collectors.toSet()));
+        .thenApply(unlogged ->
+            certain.stream().filter(id -> !unlogged.contains(id)).collect(Collectors.toSet()));
   }
 
   private CompletionStage<Set<String>> idsWithCertainOutcome(List<StoredBatch> batches) {
@@ -72,12 +70,11 @@ final class UnloggedTails {
             batches,
             batch ->
                 hasCertainOutcome(batch)
-                    .thenAccept(
-                        isCertain -> {
-                          if (isCertain) {
-                            certain.add(batch.entry().persistenceId());
-                          }
-                        }))
+                    .thenAccept(isCertain -> {
+                      if (isCertain) {
+                        certain.add(batch.entry().persistenceId());
+                      }
+                    }))
         .thenApply(done -> certain);
   }
 
@@ -128,9 +125,8 @@ final class UnloggedTails {
       String persistenceId, Tail tail, StreamOwnership row) {
     long priorEnd = Math.max(tail.batchFirstSequenceNr() - 1, row.head());
     return readBatch(persistenceId, tail.sequenceNr(), row)
-        .thenCompose(
-            last ->
-                last.isPresent() ? completedFuture(last) : readBatch(persistenceId, priorEnd, row));
+        .thenCompose(last ->
+            last.isPresent() ? completedFuture(last) : readBatch(persistenceId, priorEnd, row));
   }
 
   private CompletionStage<Long> endIfLacking(StoredBatch batch, StreamOwnership row) {
@@ -150,11 +146,10 @@ final class UnloggedTails {
     }
     PreviousOwner owner = new PreviousOwner(row.owner(), row.deletedTo(), row.head());
     return hasCertainOutcome(batch)
-        .thenCompose(
-            isCertain ->
-                isCertain
-                    ? storage.isUnlogged(batch.entry())
-                    : search(owner, batch).thenApply(proof -> !proof.unproved().isEmpty()));
+        .thenCompose(isCertain ->
+            isCertain
+                ? storage.isUnlogged(batch.entry())
+                : search(owner, batch).thenApply(proof -> !proof.unproved().isEmpty()));
   }
 
   private CompletionStage<Boolean> hasCertainOutcome(StoredBatch batch) {

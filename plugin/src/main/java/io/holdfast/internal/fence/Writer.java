@@ -168,10 +168,8 @@ public final class Writer<R> {
     // Not inOrder: later operations need not wait for the fence read.
     CachedStream stream = cache.acquire(persistenceId);
     return stream
-        .enqueue(
-            () ->
-                admit(stream, /* isWrite= */ false, loader::reloaded)
-                    .thenApply(CachedStream::epoch))
+        .enqueue(() ->
+            admit(stream, /* isWrite= */ false, loader::reloaded).thenApply(CachedStream::epoch))
         // Epoch 0 means that the stream does not exist, so there is no ownership to confirm.
         .thenCompose(epoch -> epoch == 0 ? completedFuture(null) : fence.pass(stream, epoch, asked))
         .whenComplete((result, failure) -> cache.release(stream));

@@ -214,21 +214,19 @@ public final class Agreement {
     List<Member> asked = members.all();
     return members
         .askEach(asked, member -> standingOf(member, VALUES_AND_LISTING))
-        .thenCompose(
-            answers -> {
-              boolean isComplete = isKnown && answers.size() == asked.size();
-              CompletionStage<Set<String>> listed =
-                  answers.values().stream().anyMatch(one -> one.stage() != Stage.IDLE)
-                      ? listedOrOnSameServer(found, answers)
-                      : completedFuture(Set.of());
-              return listed
-                  .thenApply(ids -> AgreementRule.decide(own(), answers, isComplete, ids, misses))
-                  .thenCompose(
-                      verdict ->
-                          verdict.kind() == AgreementRule.Kind.ADMIT
-                              ? beforeAdmission(found, answers).thenApply(done -> verdict)
-                              : completedFuture(verdict));
-            });
+        .thenCompose(answers -> {
+          boolean isComplete = isKnown && answers.size() == asked.size();
+          CompletionStage<Set<String>> listed =
+              answers.values().stream().anyMatch(one -> one.stage() != Stage.IDLE)
+                  ? listedOrOnSameServer(found, answers)
+                  : completedFuture(Set.of());
+          return listed
+              .thenApply(ids -> AgreementRule.decide(own(), answers, isComplete, ids, misses))
+              .thenCompose(verdict ->
+                  verdict.kind() == AgreementRule.Kind.ADMIT
+                      ? beforeAdmission(found, answers).thenApply(done -> verdict)
+                      : completedFuture(verdict));
+        });
   }
 
   private static CompletionStage<Set<String>> listedOrOnSameServer(
@@ -273,23 +271,21 @@ public final class Agreement {
   /** Looks up the members that no admission compares with this node, such as plain journals. */
   private void recordListed(Store found, Map<String, Standing> answers) {
     listedMembers.retainAll(members.all().stream().map(OtherMembers::idOf).toList());
-    answers.forEach(
-        (member, answer) -> {
-          if (answer.store().equals(found.values())
-              && !own().concerns(answer)
-              && !listedMembers.contains(member)) {
-            found
-                .listed()
-                .get()
-                .thenAccept(
-                    ids -> {
-                      if (ids.contains(member)) {
-                        listedMembers.add(member);
-                        learn(found, member, answer, /* isAdmitted= */ false);
-                      }
-                    });
-          }
-        });
+    answers.forEach((member, answer) -> {
+      if (answer.store().equals(found.values())
+          && !own().concerns(answer)
+          && !listedMembers.contains(member)) {
+        found
+            .listed()
+            .get()
+            .thenAccept(ids -> {
+              if (ids.contains(member)) {
+                listedMembers.add(member);
+                learn(found, member, answer, /* isAdmitted= */ false);
+              }
+            });
+      }
+    });
   }
 
   /** Whether this node follows the writes of a member outside its event store. */
@@ -313,14 +309,13 @@ public final class Agreement {
         members.all(),
         member ->
             standingOf(member, VALUES)
-                .thenApply(
-                    standing -> {
-                      Store found = store;
-                      if (found != null) {
-                        learn(found, OtherMembers.idOf(member), standing, stage == Stage.ADMITTED);
-                      }
-                      return standing;
-                    }));
+                .thenApply(standing -> {
+                  Store found = store;
+                  if (found != null) {
+                    learn(found, OtherMembers.idOf(member), standing, stage == Stage.ADMITTED);
+                  }
+                  return standing;
+                }));
   }
 
   private CompletionStage<Standing> standingOf(Member member, String question) {
@@ -343,11 +338,10 @@ public final class Agreement {
     Store found = store;
     if (found != null && system.hasExtension(Cluster$.MODULE$)) {
       askMembers()
-          .thenAccept(
-              answers -> {
-                fitness.find(Check.OTHER_STORE, Set.of(), otherStore(answers));
-                recordListed(found, answers);
-              });
+          .thenAccept(answers -> {
+            fitness.find(Check.OTHER_STORE, Set.of(), otherStore(answers));
+            recordListed(found, answers);
+          });
     }
   }
 
@@ -358,11 +352,10 @@ public final class Agreement {
             .filter(other -> own.placement().isEmpty() || other.getValue().placement().isEmpty())
             .filter(other -> !own.differences(other.getValue()).isEmpty())
             .findFirst()
-            .map(
-                other ->
-                    "Member %s uses another store: %s. A persistent actor that moves between these nodes does not find its events. Unless no actor does, stop the node whose configuration is wrong"
-                        .formatted(
-                            other.getKey(), String.join("; ", own.differences(other.getValue()))));
+            .map(other ->
+                "Member %s uses another store: %s. A persistent actor that moves between these nodes does not find its events. Unless no actor does, stop the node whose configuration is wrong"
+                    .formatted(
+                        other.getKey(), String.join("; ", own.differences(other.getValue()))));
   }
 
   private Standing own() {

@@ -45,10 +45,9 @@ record OtherMembers(ActorSystem system) {
     return cluster
         .state()
         .members()
-        .exists(
-            member ->
-                member.uniqueAddress().equals(cluster.selfUniqueAddress())
-                    && Set.of(MemberStatus.up(), MemberStatus.leaving()).contains(member.status()));
+        .exists(member ->
+            member.uniqueAddress().equals(cluster.selfUniqueAddress())
+                && Set.of(MemberStatus.up(), MemberStatus.leaving()).contains(member.status()));
   }
 
   String ownId() {
@@ -81,11 +80,10 @@ record OtherMembers(ActorSystem system) {
     var path = system.actorSelection(member.address() + "/system/" + actor);
     return Stages.on(system.dispatcher(), Patterns.ask(path, new Identify(actor), TIMEOUT))
         .thenApply(identity -> ((ActorIdentity) identity).getActorRef())
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? completedFuture(Optional.empty())
-                    : Stages.on(system.dispatcher(), Patterns.ask(found.get(), question, TIMEOUT))
-                        .thenApply(Optional::of));
+        .thenCompose(found ->
+            found.isEmpty()
+                ? completedFuture(Optional.empty())
+                : Stages.on(system.dispatcher(), Patterns.ask(found.get(), question, TIMEOUT))
+                    .thenApply(Optional::of));
   }
 }

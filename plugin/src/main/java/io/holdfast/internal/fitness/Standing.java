@@ -67,10 +67,9 @@ record Standing(
     Map<String, String> theirs = other.values();
     return values().entrySet().stream()
         .filter(own -> !own.getValue().equals(theirs.getOrDefault(own.getKey(), own.getValue())))
-        .map(
-            own ->
-                "%s is '%s' here and '%s' there"
-                    .formatted(own.getKey(), own.getValue(), theirs.get(own.getKey())))
+        .map(own ->
+            "%s is '%s' here and '%s' there"
+                .formatted(own.getKey(), own.getValue(), theirs.get(own.getKey())))
         .toList();
   }
 

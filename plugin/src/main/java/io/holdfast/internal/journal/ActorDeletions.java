@@ -53,16 +53,15 @@ public record ActorDeletions(
     String properties = kept.with(to, clocks.wall().millis(), settings.step());
     return StorageException.withoutEffect(
             storage.with(tables -> tables.allows(SchemaVersion::keepsDeletions)))
-        .thenApply(
-            allowed -> {
-              if (!allowed) {
-                throw new StorageException(
-                    "nothing is deleted: %s needs schema version 9 in keyspace '%s', because earlier builds would replay the kept events. Run 'holdfast schema migrate' when all nodes run this build, or turn the setting off"
-                        .formatted(settings.path(), storage.keyspace()),
-                    StorageException.Effect.NONE);
-              }
-              return new Writer.Change(PURGE_NOTHING, Optional.of(properties));
-            });
+        .thenApply(allowed -> {
+          if (!allowed) {
+            throw new StorageException(
+                "nothing is deleted: %s needs schema version 9 in keyspace '%s', because earlier builds would replay the kept events. Run 'holdfast schema migrate' when all nodes run this build, or turn the setting off"
+                    .formatted(settings.path(), storage.keyspace()),
+                StorageException.Effect.NONE);
+          }
+          return new Writer.Change(PURGE_NOTHING, Optional.of(properties));
+        });
   }
 
   /**
@@ -74,10 +73,9 @@ public record ActorDeletions(
     return owner
         .change(persistenceId, stream -> purgeDue(stream, millis))
         .thenCompose(purged -> skipLost(owner, persistenceId, purged, millis))
-        .thenCompose(
-            purged ->
-                StorageException.ofUnknownEffect(
-                    owner.change(persistenceId, ActorDeletions::forgetPurged)))
+        .thenCompose(purged ->
+            StorageException.ofUnknownEffect(
+                owner.change(persistenceId, ActorDeletions::forgetPurged)))
         .thenAccept(changed -> own.remember(persistenceId, changed));
   }
 

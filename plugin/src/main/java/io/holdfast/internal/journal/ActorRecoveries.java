@@ -64,17 +64,15 @@ public record ActorRecoveries(
             stored -> adapters.apply(stored).forEach(request::send), () -> whenTaken(request));
     breaker
         .guarded(() -> recover(id, Math.max(0, from - 1)))
-        .thenCompose(
-            highest -> {
-              long to = Math.min(request.toSequenceNr(), highest);
-              return replay(new Needed(id, from, to, request.maxEvents(), latestSnapshot), actor)
-                  .thenRun(() -> request.succeed(highest));
-            })
-        .exceptionally(
-            failure -> {
-              request.fail(ScalaFutures.translate(Stages.unwrap(failure)));
-              return null;
-            });
+        .thenCompose(highest -> {
+          long to = Math.min(request.toSequenceNr(), highest);
+          return replay(new Needed(id, from, to, request.maxEvents(), latestSnapshot), actor)
+              .thenRun(() -> request.succeed(highest));
+        })
+        .exceptionally(failure -> {
+          request.fail(ScalaFutures.translate(Stages.unwrap(failure)));
+          return null;
+        });
   }
 
   /** A local actor always answers. A node that uses Pekko's proxy may have ended. */
@@ -83,12 +81,11 @@ public record ActorRecoveries(
     return request.actor().path().address().hasLocalScope()
         ? taken
         : Stages.limited(settings.replayPatience(), taken, SharedThreads.workers())
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    request.abandon();
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                request.abandon();
+              }
+            });
   }
 
   /**
@@ -120,10 +117,9 @@ public record ActorRecoveries(
             writer
                 .use(w -> w.current(needed.persistenceId()))
                 .thenApply(KeptDeletions::applyTo)
-                .thenCompose(
-                    stream ->
-                        checkSnapshot(needed, stream.deletedTo())
-                            .thenCompose(checked -> replayUndeleted(needed, stream, receiver))));
+                .thenCompose(stream ->
+                    checkSnapshot(needed, stream.deletedTo())
+                        .thenCompose(checked -> replayUndeleted(needed, stream, receiver))));
   }
 
   /**
@@ -137,12 +133,11 @@ public record ActorRecoveries(
     }
     return storage
         .with(tables -> tables.snapshotLoads().highestAfter(needed.persistenceId(), loaded))
-        .thenAccept(
-            newer -> {
-              if (newer > 0) {
-                throw deletedMeanwhile(needed, deletedTo);
-              }
-            });
+        .thenAccept(newer -> {
+          if (newer > 0) {
+            throw deletedMeanwhile(needed, deletedTo);
+          }
+        });
   }
 
   private CompletionStage<Void> replayUndeleted(
@@ -152,16 +147,14 @@ public record ActorRecoveries(
     long to = Math.min(needed.to(), stream.highestSequenceNr());
     return storage
         .eventPages(needed.persistenceId(), range(from, to, needed.max()).with(stream.sizes()))
-        .thenCompose(
-            pages ->
-                events
-                    .run(storage.readAhead(pages, use()), needed.max(), receiver)
-                    .thenRun(
-                        () -> {
-                          if (pages.foundDeletedTo() > 0) {
-                            throw deletedMeanwhile(needed, pages.foundDeletedTo());
-                          }
-                        }));
+        .thenCompose(pages ->
+            events
+                .run(storage.readAhead(pages, use()), needed.max(), receiver)
+                .thenRun(() -> {
+                  if (pages.foundDeletedTo() > 0) {
+                    throw deletedMeanwhile(needed, pages.foundDeletedTo());
+                  }
+                }));
   }
 
   private static StorageException deletedMeanwhile(Needed needed, long deletedTo) {
@@ -228,11 +221,10 @@ public record ActorRecoveries(
     return writer
         .use(w -> w.recover(persistenceId))
         .thenApply(KeptDeletions::applyTo)
-        .thenCompose(
-            stream ->
-                stream.deletedTo() >= from || stream.highestSequenceNr() < to
-                    ? completedFuture(false)
-                    : isComplete(persistenceId, from, to));
+        .thenCompose(stream ->
+            stream.deletedTo() >= from || stream.highestSequenceNr() < to
+                ? completedFuture(false)
+                : isComplete(persistenceId, from, to));
   }
 
   private CompletionStage<Boolean> isComplete(String persistenceId, long from, long to) {

@@ -32,13 +32,12 @@ record Authorship(CassandraStorage storage) {
     RecoveredStream stream = KeptDeletions.applyTo(stored);
     return authorAtEnd(id, stream, /* isLast= */ true)
         .thenCompose(last -> excludes(author, id, stream, last))
-        .exceptionally(
-            failure -> {
-              if (DamageException.in(failure).isPresent()) {
-                return false; // Readers report a damaged event; it does not stop appends.
-              }
-              throw StorageException.withoutEffect(failure);
-            });
+        .exceptionally(failure -> {
+          if (DamageException.in(failure).isPresent()) {
+            return false; // Readers report a damaged event; it does not stop appends.
+          }
+          throw StorageException.withoutEffect(failure);
+        });
   }
 
   private CompletionStage<Boolean> excludes(

@@ -116,11 +116,10 @@ public final class CleanupSteps {
     return CassandraStorage.of(system, store)
         .with(tables -> tables.snapshotLoads().keys(id))
         .thenCompose(keys -> loadLatest(id, oldestToKeep(keys, keep, keepAfter)))
-        .thenCompose(
-            oldest -> {
-              long keepFrom = oldest.map(SnapshotMetadata::sequenceNr).orElse(0L); // 0 keeps all.
-              return deleteSnapshots(id, keepFrom - 1).thenApply(deleted -> oldest);
-            });
+        .thenCompose(oldest -> {
+          long keepFrom = oldest.map(SnapshotMetadata::sequenceNr).orElse(0L); // 0 keeps all.
+          return deleteSnapshots(id, keepFrom - 1).thenApply(deleted -> oldest);
+        });
   }
 
   private CompletionStage<Optional<SnapshotMetadata>> loadLatest(String id, long to) {

@@ -184,10 +184,9 @@ public final class CurrentWriter {
   /** Call it every few seconds. It sends heartbeats, and resolves writes of unknown outcome. */
   public CompletionStage<Void> maintain() {
     retryFailedEnds();
-    return use(
-        writer ->
-            Stages.all(all(), one -> one.writer.maintain())
-                .thenCombine(failedWrites.maintain(writer), (maintained, adopted) -> null));
+    return use(writer ->
+        Stages.all(all(), one -> one.writer.maintain())
+            .thenCombine(failedWrites.maintain(writer), (maintained, adopted) -> null));
   }
 
   private CompletionStage<Void> end() {

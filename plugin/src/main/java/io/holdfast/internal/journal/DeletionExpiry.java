@@ -133,24 +133,21 @@ public final class DeletionExpiry {
       return storage
           .readOwnership(id)
           .thenCompose(row -> purgeIfOwn(new StoredStream(id, row)))
-          .whenComplete(
-              (purged, failed) -> {
-                if (failed != null) {
-                  deletions.own().add(id, cutoffMillis);
-                }
-              });
+          .whenComplete((purged, failed) -> {
+            if (failed != null) {
+              deletions.own().add(id, cutoffMillis);
+            }
+          });
     }
 
     /** A conditional write chooses the first node that asks in each interval. */
     CompletionStage<Void> scanIfChosen() {
-      return storage.with(
-          tables ->
-              tables
-                  .settings()
-                  .takeExpiryScan(Instant.ofEpochMilli(nowMillis), SCAN_INTERVAL)
-                  .thenCompose(
-                      won ->
-                          won ? scan(tables.streams().scan(ALL_STREAMS)) : completedFuture(null)));
+      return storage.with(tables ->
+          tables
+              .settings()
+              .takeExpiryScan(Instant.ofEpochMilli(nowMillis), SCAN_INTERVAL)
+              .thenCompose(
+                  won -> won ? scan(tables.streams().scan(ALL_STREAMS)) : completedFuture(null)));
     }
 
     private CompletionStage<Void> scan(TableScan<StoredStream> streams) {
@@ -166,11 +163,10 @@ public final class DeletionExpiry {
       List<StoredStream> overdue =
           page.stream().filter(one -> one.owner().filter(this::isOverdue).isPresent()).toList();
       return Stages.tryEach(overdue, this::purgeOrTakeOver)
-          .exceptionally(
-              failed -> {
-                lastFailure = failed;
-                return null;
-              })
+          .exceptionally(failed -> {
+            lastFailure = failed;
+            return null;
+          })
           .thenCompose(done -> scan(rest));
     }
 
@@ -187,23 +183,21 @@ public final class DeletionExpiry {
       String id = stream.persistenceId();
       return purgeIfOwn(stream)
           .exceptionally(failed -> false) // The takeover tries again.
-          .thenCompose(
-              purged ->
-                  purged || closed
-                      ? completedFuture(null)
-                      : deletions.takeOver(
-                          id, owner -> deletions.purgeDeleted(owner, id, cutoffMillis)));
+          .thenCompose(purged ->
+              purged || closed
+                  ? completedFuture(null)
+                  : deletions.takeOver(
+                      id, owner -> deletions.purgeDeleted(owner, id, cutoffMillis)));
     }
 
     /** Returns false, and purges nothing, unless the row names this node's writer. */
     private CompletionStage<Boolean> purgeIfOwn(StoredStream stream) {
-      return writer.change(
-          current ->
-              !closed && stream.owner().filter(current::isNamedIn).isPresent()
-                  ? deletions
-                      .purgeDeleted(current, stream.persistenceId(), cutoffMillis)
-                      .thenApply(done -> true)
-                  : completedFuture(false));
+      return writer.change(current ->
+          !closed && stream.owner().filter(current::isNamedIn).isPresent()
+              ? deletions
+                  .purgeDeleted(current, stream.persistenceId(), cutoffMillis)
+                  .thenApply(done -> true)
+              : completedFuture(false));
     }
   }
 }

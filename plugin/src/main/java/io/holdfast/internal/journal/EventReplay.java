@@ -39,12 +39,11 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
    */
   CompletionStage<Void> run(ReadAhead<EventRow> pages, long max, Receiver receiver) {
     return nextPage(new Run(pages, receiver), max)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                pages.close();
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            pages.close();
+          }
+        });
   }
 
   private record Run(ReadAhead<EventRow> pages, Receiver receiver) {}

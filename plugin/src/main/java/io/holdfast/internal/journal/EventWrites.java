@@ -53,11 +53,10 @@ public final class EventWrites {
     return writer
         .change(current -> current.write(id, plan.thenApply(WritePlan::batches), check))
         .thenCombine(plan, (done, written) -> written)
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof BatchRejectedException foreign
-                    ? plan.thenApply(ready -> ready.refused(foreign))
-                    : CompletableFuture.failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof BatchRejectedException foreign
+                ? plan.thenApply(ready -> ready.refused(foreign))
+                : CompletableFuture.failedFuture(failure))
         .whenComplete((written, failure) -> measureAndLog(range, stopwatch, written, failure));
   }
 
@@ -70,14 +69,13 @@ public final class EventWrites {
     }
     return authorship
         .excludes(Author.PERSISTENT_ACTOR, id, stream)
-        .thenAccept(
-            isExcluded -> {
-              if (isExcluded) {
-                throw new BatchRejectedException(
-                    "'%s' is a stream of the event store, which could not read the events of a persistent actor; give the actor another persistence id"
-                        .formatted(id));
-              }
-            });
+        .thenAccept(isExcluded -> {
+          if (isExcluded) {
+            throw new BatchRejectedException(
+                "'%s' is a stream of the event store, which could not read the events of a persistent actor; give the actor another persistence id"
+                    .formatted(id));
+          }
+        });
   }
 
   private void measureAndLog(

@@ -44,12 +44,11 @@ public record Maintenance(
     }
     writer
         .maintain()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.debug("Maintenance of the writer has failed; it will try again", failure);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            LOG.debug("Maintenance of the writer has failed; it will try again", failure);
+          }
+        });
   }
 
   /** Ends the writer when the requests in progress are answered. */

@@ -108,12 +108,11 @@ public final class OwnerRequests {
         new Preview(state -> listener.show(stateOf(request, state)), listener::confirm);
     return Stopwatch.start(measurements, TimedOperation.RECOVERY)
         .stopAfter(current.use(writer -> writer.read(request.persistenceId(), preview)))
-        .thenCompose(
-            found ->
-                found.isRecovered()
-                    ? owned(request, found.state())
-                    : CompletableFuture.completedFuture(
-                        new OwnerAnswer.Seen(stateOf(request, found.state()))));
+        .thenCompose(found ->
+            found.isRecovered()
+                ? owned(request, found.state())
+                : CompletableFuture.completedFuture(
+                    new OwnerAnswer.Seen(stateOf(request, found.state()))));
   }
 
   /** Deleted events whose rows are kept for the feed count as deleted here. */

@@ -19,14 +19,13 @@ public final class ScalaFutures {
 
   public static <T> Future<T> of(CompletionStage<? extends T> stage) {
     Promise<T> promise = Futures.promise();
-    stage.whenComplete(
-        (result, failure) -> {
-          if (failure == null) {
-            promise.success(result);
-          } else {
-            promise.failure(translate(Stages.unwrap(failure)));
-          }
-        });
+    stage.whenComplete((result, failure) -> {
+      if (failure == null) {
+        promise.success(result);
+      } else {
+        promise.failure(translate(Stages.unwrap(failure)));
+      }
+    });
     return promise.future();
   }
 

@@ -69,16 +69,15 @@ public final class SnapshotRequests {
   public void execute(SnapshotRequest request, ActorRef self) {
     if (request instanceof SnapshotRequest.Load load) {
       load(load.persistenceId(), load.criteria())
-          .whenComplete(
-              (snapshot, failure) -> {
-                if (failure == null) {
-                  origins.onLoad(load.actor(), store, latestOf(load, snapshot));
-                  load.succeed(snapshot);
-                } else {
-                  origins.onLoad(load.actor(), store, OptionalLong.empty());
-                  load.fail(translate(failure));
-                }
-              });
+          .whenComplete((snapshot, failure) -> {
+            if (failure == null) {
+              origins.onLoad(load.actor(), store, latestOf(load, snapshot));
+              load.succeed(snapshot);
+            } else {
+              origins.onLoad(load.actor(), store, OptionalLong.empty());
+              load.fail(translate(failure));
+            }
+          });
     } else if (request instanceof SnapshotRequest.Save save) {
       SnapshotMetadata asked = save.metadata();
       SnapshotMetadata stamped =
@@ -106,11 +105,9 @@ public final class SnapshotRequests {
     if (criteria.equals(SnapshotSelectionCriteria.none())) {
       return completedFuture(Optional.empty());
     }
-    return breaker.guarded(
-        () ->
-            Stopwatch.start(measurements, TimedOperation.SNAPSHOT_LOAD)
-                .stopAfter(
-                    selection.load(PersistenceIds.checked(persistenceId), criteria(criteria))));
+    return breaker.guarded(() ->
+        Stopwatch.start(measurements, TimedOperation.SNAPSHOT_LOAD)
+            .stopAfter(selection.load(PersistenceIds.checked(persistenceId), criteria(criteria))));
   }
 
   public CompletionStage<Void> save(SnapshotMetadata metadata, Object state) {

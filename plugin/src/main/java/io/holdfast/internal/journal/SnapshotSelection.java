@@ -55,60 +55,53 @@ public record SnapshotSelection(
   public CompletionStage<Optional<SelectedSnapshot>> load(
       String persistenceId, SnapshotCriteria criteria) {
     return read(persistenceId, criteria)
-        .thenCompose(
-            loaded -> {
-              if (loaded instanceof Unreadable latest) {
-                SnapshotCriteria below = criteria.below(latest.sequenceNr());
-                return older(persistenceId, below, latest, /* attempt= */ 2)
-                    .thenApply(Optional::of);
-              }
-              return completedFuture(
-                  loaded instanceof Usable usable
-                      ? Optional.of(usable.snapshot())
-                      : Optional.empty());
-            });
+        .thenCompose(loaded -> {
+          if (loaded instanceof Unreadable latest) {
+            SnapshotCriteria below = criteria.below(latest.sequenceNr());
+            return older(persistenceId, below, latest, /* attempt= */ 2).thenApply(Optional::of);
+          }
+          return completedFuture(
+              loaded instanceof Usable usable ? Optional.of(usable.snapshot()) : Optional.empty());
+        });
   }
 
   private CompletionStage<SelectedSnapshot> older(
       String persistenceId, SnapshotCriteria criteria, Unreadable latest, int attempt) {
     return read(persistenceId, criteria)
-        .thenCompose(
-            loaded -> {
-              if (loaded instanceof Usable usable) {
-                return fallBack(usable.snapshot(), latest);
-              }
-              if (!(loaded instanceof Unreadable next)) {
-                throw latest.failure("there is no readable one");
-              }
-              LOG.warn("Looking for an older snapshot: {}", next.problem());
-              if (attempt == ATTEMPTS) {
-                throw latest.failure("none of the last %s can be read".formatted(ATTEMPTS));
-              }
-              return older(persistenceId, criteria.below(next.sequenceNr()), latest, attempt + 1);
-            });
+        .thenCompose(loaded -> {
+          if (loaded instanceof Usable usable) {
+            return fallBack(usable.snapshot(), latest);
+          }
+          if (!(loaded instanceof Unreadable next)) {
+            throw latest.failure("there is no readable one");
+          }
+          LOG.warn("Looking for an older snapshot: {}", next.problem());
+          if (attempt == ATTEMPTS) {
+            throw latest.failure("none of the last %s can be read".formatted(ATTEMPTS));
+          }
+          return older(persistenceId, criteria.below(next.sequenceNr()), latest, attempt + 1);
+        });
   }
 
   private CompletionStage<SelectedSnapshot> fallBack(SelectedSnapshot older, Unreadable latest) {
     long at = older.metadata().sequenceNr();
     return PartsRequest.ask(system, store)
-        .thenCompose(
-            parts ->
-                parts
-                    .recoveries()
-                    .hasEvents(older.metadata().persistenceId(), at + 1, latest.sequenceNr()))
-        .thenApply(
-            exist -> {
-              if (!exist) {
-                throw latest.failure(
-                    "%s.journal lacks some of the events after the snapshot at %s"
-                        .formatted(store, at));
-              }
-              String problem =
-                  "%s. The actor recovers from the one at %s".formatted(latest.problem(), at);
-              LOG.warn("Using an older snapshot: {}", problem);
-              Measurements.get(system).report(Problem.SNAPSHOT_UNREADABLE, problem);
-              return older;
-            });
+        .thenCompose(parts ->
+            parts
+                .recoveries()
+                .hasEvents(older.metadata().persistenceId(), at + 1, latest.sequenceNr()))
+        .thenApply(exist -> {
+          if (!exist) {
+            throw latest.failure(
+                "%s.journal lacks some of the events after the snapshot at %s"
+                    .formatted(store, at));
+          }
+          String problem =
+              "%s. The actor recovers from the one at %s".formatted(latest.problem(), at);
+          LOG.warn("Using an older snapshot: {}", problem);
+          Measurements.get(system).report(Problem.SNAPSHOT_UNREADABLE, problem);
+          return older;
+        });
   }
 
   private CompletionStage<Loaded> read(String persistenceId, SnapshotCriteria criteria) {
@@ -129,9 +122,8 @@ public record SnapshotSelection(
         .metadata(row.metadata(), row.persistenceId(), row.sequenceNr())
         .thenApply(extra -> extra.map(plain::withMetadata).orElse(plain))
         .thenCombine(objects.deserialize(row.snapshot()), SelectedSnapshot::create)
-        .handle(
-            (snapshot, failure) ->
-                failure == null ? new Usable(snapshot) : unreadable(row, Stages.unwrap(failure)));
+        .handle((snapshot, failure) ->
+            failure == null ? new Usable(snapshot) : unreadable(row, Stages.unwrap(failure)));
   }
 
   private static Unreadable unreadable(SnapshotRow row, Throwable cause) {

@@ -42,12 +42,11 @@ public final class Stopwatch {
   public <T, R> CompletionStage<R> stopAfter(
       CompletionStage<T> prepared, Function<T, CompletionStage<R>> work) {
     return prepared
-        .whenComplete(
-            (value, failure) -> {
-              if (failure != null) {
-                stop(OperationOutcome.REJECTED);
-              }
-            })
+        .whenComplete((value, failure) -> {
+          if (failure != null) {
+            stop(OperationOutcome.REJECTED);
+          }
+        })
         .thenCompose(value -> stopAfter(work.apply(value)));
   }
 

@@ -255,12 +255,11 @@ public final class StreamSweep {
         pending.isEmpty() && !isStopped // After a stop, inspect() fails the sweep.
             ? storage.with(tables -> tables.commitLog().isSwept(suspicion, part))
             : completedFuture(false);
-    return isSwept.thenAccept(
-        wasSwept -> {
-          if (!wasSwept) {
-            pending.add(suspicion);
-          }
-        });
+    return isSwept.thenAccept(wasSwept -> {
+      if (!wasSwept) {
+        pending.add(suspicion);
+      }
+    });
   }
 
   private CompletionStage<Void> sweepPart(Set<Suspicion> pending, int part) {
@@ -268,15 +267,12 @@ public final class StreamSweep {
         pending.stream().collect(Collectors.toMap(Suspicion::writer, one -> one));
     Adoption adoption =
         newAdoption.apply(writer -> byWriter.containsKey(writer) && isDue(byWriter.get(writer)));
-    return storage.with(
-        tables ->
-            inspect(tables.streams().scan(TokenRange.part(part, PARTS)), pending, adoption)
-                .thenCompose(done -> adoption.finish())
-                .thenCompose(
-                    done ->
-                        Stages.tryEach(
-                            pending,
-                            suspicion -> tables.commitLog().recordSwept(suspicion, part))));
+    return storage.with(tables ->
+        inspect(tables.streams().scan(TokenRange.part(part, PARTS)), pending, adoption)
+            .thenCompose(done -> adoption.finish())
+            .thenCompose(done ->
+                Stages.tryEach(
+                    pending, suspicion -> tables.commitLog().recordSwept(suspicion, part))));
   }
 
   /**
@@ -288,14 +284,13 @@ public final class StreamSweep {
       return CompletableFuture.failedFuture(new IllegalStateException("the journal has stopped"));
     }
     return scan.next()
-        .thenCompose(
-            page -> {
-              if (page.isEmpty() || pending.stream().noneMatch(this::isDue)) {
-                return completedFuture(null);
-              }
-              Map<String, StreamOwnership> rows = new HashMap<>();
-              page.forEach(one -> one.owner().ifPresent(row -> rows.put(one.persistenceId(), row)));
-              return adoption.inspect(rows).thenCompose(done -> inspect(scan, pending, adoption));
-            });
+        .thenCompose(page -> {
+          if (page.isEmpty() || pending.stream().noneMatch(this::isDue)) {
+            return completedFuture(null);
+          }
+          Map<String, StreamOwnership> rows = new HashMap<>();
+          page.forEach(one -> one.owner().ifPresent(row -> rows.put(one.persistenceId(), row)));
+          return adoption.inspect(rows).thenCompose(done -> inspect(scan, pending, adoption));
+        });
   }
 }

@@ -70,16 +70,15 @@ public final class WriteRequests {
     // first. The lock keeps the messages of two replies from interleaving.
     Object answerLock = answerLocks[Math.floorMod(request.actor().hashCode(), ANSWER_LOCKS)];
     guarded(write)
-        .whenComplete(
-            (rejections, failure) -> {
-              synchronized (answerLock) {
-                if (failure == null) {
-                  request.succeed(rejections);
-                } else {
-                  request.fail(ScalaFutures.translate(Stages.unwrap(failure)));
-                }
-              }
-            });
+        .whenComplete((rejections, failure) -> {
+          synchronized (answerLock) {
+            if (failure == null) {
+              request.succeed(rejections);
+            } else {
+              request.fail(ScalaFutures.translate(Stages.unwrap(failure)));
+            }
+          }
+        });
   }
 
   /**
@@ -98,18 +97,17 @@ public final class WriteRequests {
     CompletableFuture<T> outcome = begin(write).toCompletableFuture().copy();
     Running entry = new Running(outcome, clocks.now());
     running.add(entry);
-    return outcome.whenComplete(
-        (result, failure) -> {
-          running.remove(entry);
-          if (isTrial) {
-            hasTrialWrite.set(false);
-          }
-          if (failure == null) {
-            breaker.succeed();
-          } else {
-            breaker.fail();
-          }
-        });
+    return outcome.whenComplete((result, failure) -> {
+      running.remove(entry);
+      if (isTrial) {
+        hasTrialWrite.set(false);
+      }
+      if (failure == null) {
+        breaker.succeed();
+      } else {
+        breaker.fail();
+      }
+    });
   }
 
   private static <T> CompletionStage<T> begin(Supplier<CompletionStage<T>> write) {

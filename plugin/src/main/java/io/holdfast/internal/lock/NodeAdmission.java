@@ -67,14 +67,13 @@ public final class NodeAdmission {
   public CompletionStage<Void> confirm() {
     return lockReads
         .get()
-        .thenAccept(
-            now -> {
-              Optional<String> refusal = now.refusalSince(atStart, keyspace, schemaVersion);
-              if (refusal.isPresent()) {
-                onShutOut.accept(refusal.get());
-                throw new StorageException(refusal.get(), Effect.NONE);
-              }
-            });
+        .thenAccept(now -> {
+          Optional<String> refusal = now.refusalSince(atStart, keyspace, schemaVersion);
+          if (refusal.isPresent()) {
+            onShutOut.accept(refusal.get());
+            throw new StorageException(refusal.get(), Effect.NONE);
+          }
+        });
   }
 
   /**
@@ -92,13 +91,12 @@ public final class NodeAdmission {
       return known;
     }
     StorageException.withoutEffect(storage.register(writer).thenCompose(listed -> confirm()))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                admissions.remove(writer);
-              }
-              Stages.complete(admitted, null, failure);
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            admissions.remove(writer);
+          }
+          Stages.complete(admitted, null, failure);
+        });
     return admitted;
   }
 
@@ -121,10 +119,9 @@ public final class NodeAdmission {
    */
   public <T> CompletionStage<T> guardBid(Supplier<CompletionStage<T>> bid) {
     return bid.get()
-        .thenCompose(
-            result ->
-                StorageException.ofUnknownEffect(confirmForOtherQuorums())
-                    .thenApply(confirmed -> result));
+        .thenCompose(result ->
+            StorageException.ofUnknownEffect(confirmForOtherQuorums())
+                .thenApply(confirmed -> result));
   }
 
   private CompletionStage<Void> confirmForOtherQuorums() {

@@ -50,15 +50,14 @@ public record StoreLock(Storage storage, String keyspace) {
    */
   public LockState lock(String command, UUID generation) {
     LockState before =
-        change(
-            found -> {
-              if (!found.admits(command)) {
-                throw refusal(found);
-              }
-              String holder = Objects.requireNonNullElse(found.holder(), command);
-              // No minimum version: all nodes are shut out, and a restore may bring an older one.
-              return new LockState(generation, holder, /* minSchemaVersion= */ 0);
-            });
+        change(found -> {
+          if (!found.admits(command)) {
+            throw refusal(found);
+          }
+          String holder = Objects.requireNonNullElse(found.holder(), command);
+          // No minimum version: all nodes are shut out, and a restore may bring an older one.
+          return new LockState(generation, holder, /* minSchemaVersion= */ 0);
+        });
     stopWriters();
     return before;
   }
@@ -80,11 +79,10 @@ public record StoreLock(Storage storage, String keyspace) {
    * @param holder null lets nodes start again
    */
   public void pass(UUID generation, @Nullable String holder) {
-    change(
-        found ->
-            Objects.equals(found.generation(), generation)
-                ? new LockState(generation, holder, found.minSchemaVersion())
-                : found);
+    change(found ->
+        Objects.equals(found.generation(), generation)
+            ? new LockState(generation, holder, found.minSchemaVersion())
+            : found);
   }
 
   /**
@@ -98,31 +96,29 @@ public record StoreLock(Storage storage, String keyspace) {
    */
   public boolean withdraw(int schemaVersion) {
     LockState before =
-        change(
-            found -> {
-              if (found.isCutting()) {
-                throw refusal(found);
-              }
-              int min = Math.min(found.minSchemaVersion(), schemaVersion);
-              if (min < found.minSchemaVersion() && !storage.confirmSchemaVersion(min)) {
-                throw new IllegalArgumentException(
-                    ("Nothing was changed: keyspace '%s' is reserved for schema version %s, and its"
-                            + " present version cannot be confirmed. Run the command again, in the"
-                            + " data centre that the nodes use, when `nodetool describecluster`"
-                            + " shows one schema version.")
-                        .formatted(keyspace, found.minSchemaVersion()));
-              }
-              return new LockState(found.generation(), /* holder= */ null, min);
-            });
+        change(found -> {
+          if (found.isCutting()) {
+            throw refusal(found);
+          }
+          int min = Math.min(found.minSchemaVersion(), schemaVersion);
+          if (min < found.minSchemaVersion() && !storage.confirmSchemaVersion(min)) {
+            throw new IllegalArgumentException(
+                ("Nothing was changed: keyspace '%s' is reserved for schema version %s, and its"
+                        + " present version cannot be confirmed. Run the command again, in the"
+                        + " data centre that the nodes use, when `nodetool describecluster`"
+                        + " shows one schema version.")
+                    .formatted(keyspace, found.minSchemaVersion()));
+          }
+          return new LockState(found.generation(), /* holder= */ null, min);
+        });
     return before.holder() != null || before.minSchemaVersion() > schemaVersion;
   }
 
   /** Shuts out only the nodes whose build does not support this schema version. */
   public void requireSchemaVersion(int version) {
-    change(
-        found ->
-            new LockState(
-                found.generation(), found.holder(), Math.max(found.minSchemaVersion(), version)));
+    change(found ->
+        new LockState(
+            found.generation(), found.holder(), Math.max(found.minSchemaVersion(), version)));
     for (Registration registered : storage.readRegistrations()) {
       if (registered.schemaVersion() < version) {
         storage.stop(registered.writer());

@@ -166,12 +166,11 @@ public final class Measurements implements Extension {
     Map<String, String> texts() {
       long now = nanoTime.getAsLong();
       Map<String, String> texts = new TreeMap<>();
-      latest.forEach(
-          (problem, report) -> {
-            if (now - report.nanoTime() < RECENT.toNanos()) {
-              texts.put(problem.id(), report.text());
-            }
-          });
+      latest.forEach((problem, report) -> {
+        if (now - report.nanoTime() < RECENT.toNanos()) {
+          texts.put(problem.id(), report.text());
+        }
+      });
       return texts;
     }
   }

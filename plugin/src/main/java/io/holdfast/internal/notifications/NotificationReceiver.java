@@ -33,11 +33,10 @@ public final class NotificationReceiver {
     ActorSystem<?> typed = Adapter.toTyped(system.classicSystem());
     ActorRef<LogHint> receiver =
         typed.systemActorOf(
-            Behaviors.receive(
-                (context, hint) -> {
-                  listener.accept(hint.writer(), hint.end());
-                  return Behaviors.same();
-                }),
+            Behaviors.receive((context, hint) -> {
+              listener.accept(hint.writer(), hint.end());
+              return Behaviors.same();
+            }),
             "holdfast-log-hints-" + keyspace,
             Props.empty());
     typed.receptionist().tell(Receptionist.register(LogHint.receivers(keyspace), receiver));

@@ -100,12 +100,9 @@ public final class NotificationSender extends AbstractBehavior<NotificationSende
   }
 
   static Behavior<Message> create(String keyspace, IntConsumer onReceivers) {
-    return Behaviors.withTimers(
-        timers ->
-            Behaviors.setup(
-                context ->
-                    new NotificationSender(
-                        context, timers, LogHint.receivers(keyspace), onReceivers)));
+    return Behaviors.withTimers(timers ->
+        Behaviors.setup(context ->
+            new NotificationSender(context, timers, LogHint.receivers(keyspace), onReceivers)));
   }
 
   @Override

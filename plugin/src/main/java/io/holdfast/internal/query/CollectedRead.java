@@ -40,18 +40,17 @@ record CollectedRead(
 
   CompletionStage<Page> read() {
     return open.get()
-        .thenCompose(
-            pages -> {
-              if (!pages.hasNext()) {
-                return CompletableFuture.supplyAsync(() -> builders.get().build(), executor);
-              }
-              PageCursor.Request<EventRow> unsent = pages.next(); // Does not move the cursor.
-              return budget.with(
-                  Use.byNode(),
-                  unsent.operation(),
-                  unsent.need(),
-                  reservation -> readOn(pages, builders.get(), reservation, /* heldBefore= */ 0));
-            });
+        .thenCompose(pages -> {
+          if (!pages.hasNext()) {
+            return CompletableFuture.supplyAsync(() -> builders.get().build(), executor);
+          }
+          PageCursor.Request<EventRow> unsent = pages.next(); // Does not move the cursor.
+          return budget.with(
+              Use.byNode(),
+              unsent.operation(),
+              unsent.need(),
+              reservation -> readOn(pages, builders.get(), reservation, /* heldBefore= */ 0));
+        });
   }
 
   private CompletionStage<Page> readOn(

@@ -42,11 +42,10 @@ public final class EventEnvelopes {
     if (adapters.isEmpty()) {
       adapters = PluginActors.adapters(system, journal);
     }
-    return adapters.orElseThrow(
-        () ->
-            new IllegalStateException(
-                "write-plugin = %s: this journal has not started, and the configuration of the actor system has no such section, so its event adapters are unknown. Add the section there, or start an actor with that journal before the query. If it has no adapters, leave write-plugin at its default"
-                    .formatted(journal)));
+    return adapters.orElseThrow(() ->
+        new IllegalStateException(
+            "write-plugin = %s: this journal has not started, and the configuration of the actor system has no such section, so its event adapters are unknown. Add the section there, or start an actor with that journal before the query. If it has no adapters, leave write-plugin at its default"
+                .formatted(journal)));
   }
 
   /** All events of a row. If its serializer or adapter fails, the exception names the row. */

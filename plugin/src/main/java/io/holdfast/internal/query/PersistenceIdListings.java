@@ -86,11 +86,10 @@ public final class PersistenceIdListings {
       PersistenceIdPages pages = open;
       if (pages == null) {
         return list(Optional.empty())
-            .thenCompose(
-                opened -> {
-                  open = opened;
-                  return next();
-                });
+            .thenCompose(opened -> {
+              open = opened;
+              return next();
+            });
       }
       return pages
           .next()

@@ -77,13 +77,12 @@ public final class SettledEvents {
     return current
         .pages()
         .next()
-        .thenApply(
-            page -> {
-              if (page.isEmpty()) {
-                requireEnough(persistenceId, current.settled(), to);
-              }
-              return page;
-            });
+        .thenApply(page -> {
+          if (page.isEmpty()) {
+            requireEnough(persistenceId, current.settled(), to);
+          }
+          return page;
+        });
   }
 
   private record CurrentPages(SettledStream settled, ReadAhead<EventRow> pages) {}
@@ -140,11 +139,10 @@ public final class SettledEvents {
       return range.isEmpty()
           ? completedFuture(Optional.of(List.of()))
           : openPages(persistenceId, range, Use.bySubscriber())
-              .thenCompose(
-                  pages -> {
-                    setRangePages(pages);
-                    return pages.next().thenApply(page -> Optional.of(page.orElse(List.of())));
-                  });
+              .thenCompose(pages -> {
+                setRangePages(pages);
+                return pages.next().thenApply(page -> Optional.of(page.orElse(List.of())));
+              });
     }
 
     private synchronized @Nullable ReadAhead<EventRow> rangePages() {
@@ -242,21 +240,19 @@ public final class SettledEvents {
     // Listen before the read, or a write between the two would be noticed an interval later.
     CompletableFuture<Void> wakeUp = storage.nextWrite(persistenceId);
     return readPastSuspicion(persistenceId, next)
-        .whenComplete(
-            (settled, failure) -> {
-              if (failure != null) {
-                wakeUp.complete(null); // Ends the listening.
-              }
-            })
-        .thenCompose(
-            settled -> {
-              if (settled.sequenceNr() >= next) {
-                wakeUp.complete(null);
-              } else {
-                clocks.onTimeout(wakeUp, settings.refreshInterval(), () -> wakeUp.complete(null));
-              }
-              return wakeUp.thenApplyAsync(ended -> settled, system.dispatcher());
-            });
+        .whenComplete((settled, failure) -> {
+          if (failure != null) {
+            wakeUp.complete(null); // Ends the listening.
+          }
+        })
+        .thenCompose(settled -> {
+          if (settled.sequenceNr() >= next) {
+            wakeUp.complete(null);
+          } else {
+            clocks.onTimeout(wakeUp, settings.refreshInterval(), () -> wakeUp.complete(null));
+          }
+          return wakeUp.thenApplyAsync(ended -> settled, system.dispatcher());
+        });
   }
 
   /** The use tells the node's memory budget who holds the pages, and how long to wait for room. */

@@ -260,15 +260,12 @@ public final class StreamReader implements StoredStreams {
   private CompletionStage<Page> collect(
       String streamId, Range range, int limit, long maxBytes, ToLongFunction<EventData> sizeOf) {
     return skipExpired(streamId, range)
-        .thenCompose(
-            skipped ->
-                fill(streamId, range.from(skipped.next()), limit, maxBytes, sizeOf)
-                    .thenApply(
-                        page ->
-                            page.foundDeletedTo() < skipped.foundDeletedTo()
-                                ? new Page(
-                                    page.events(), page.continueFrom(), skipped.foundDeletedTo())
-                                : page));
+        .thenCompose(skipped ->
+            fill(streamId, range.from(skipped.next()), limit, maxBytes, sizeOf)
+                .thenApply(page ->
+                    page.foundDeletedTo() < skipped.foundDeletedTo()
+                        ? new Page(page.events(), page.continueFrom(), skipped.foundDeletedTo())
+                        : page));
   }
 
   /** Collects one page within the node's memory budget for reads. */
@@ -305,16 +302,15 @@ public final class StreamReader implements StoredStreams {
       return CompletableFuture.completedFuture(null);
     }
     return readStored(streamId, Range.of(from, to, /* reverse= */ true), pageSize, PageSize.BYTES)
-        .thenCompose(
-            page -> {
-              for (VersionedEvent event : page.events()) {
-                EventData data = event.event().data();
-                if (!visitor.visit(event.version(), data.id(), data.type(), data.tags())) {
-                  return CompletableFuture.completedFuture(null);
-                }
-              }
-              return visitWhole(streamId, from, page.continueFrom().orElse(0), visitor);
-            });
+        .thenCompose(page -> {
+          for (VersionedEvent event : page.events()) {
+            EventData data = event.event().data();
+            if (!visitor.visit(event.version(), data.id(), data.type(), data.tags())) {
+              return CompletableFuture.completedFuture(null);
+            }
+          }
+          return visitWhole(streamId, from, page.continueFrom().orElse(0), visitor);
+        });
   }
 
   @Override
@@ -354,13 +350,12 @@ public final class StreamReader implements StoredStreams {
   public CompletionStage<SearchPage<Map.Entry<String, VersionedEvent>>> search(SearchQuery query) {
     return end.guard(
         Stages.on(executor, search.read(query))
-            .thenApply(
-                page ->
-                    page.with(
-                        page.found().stream()
-                            .filter(decoder::takes)
-                            .map(row -> Map.entry(row.persistenceId(), decoder.of(row)))
-                            .toList()))
+            .thenApply(page ->
+                page.with(
+                    page.found().stream()
+                        .filter(decoder::takes)
+                        .map(row -> Map.entry(row.persistenceId(), decoder.of(row)))
+                        .toList()))
             .toCompletableFuture());
   }
 

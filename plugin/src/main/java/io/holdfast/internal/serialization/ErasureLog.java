@@ -75,25 +75,22 @@ public final class ErasureLog {
 
   /** The same, with an action that runs once the key is destroyed, even if logging then fails. */
   public CompletionStage<Boolean> erase(String subject, Runnable onDestroyed) {
-    return rows.asOneChange(
-        () ->
-            rows.erase(subject)
-                .thenCompose(
-                    hadKey -> {
-                      onDestroyed.run();
-                      return add(subject).thenApply(logged -> hadKey);
-                    }));
+    return rows.asOneChange(() ->
+        rows.erase(subject)
+            .thenCompose(hadKey -> {
+              onDestroyed.run();
+              return add(subject).thenApply(logged -> hadKey);
+            }));
   }
 
   /** Logs a subject whose key is destroyed, unless it has an entry. */
   private CompletionStage<Void> add(String subject) {
     return StorageException.ofUnknownEffect(
         find(subject)
-            .thenCompose(
-                found ->
-                    found.isPresent()
-                        ? raiseLast(found.get().cursor().number())
-                        : appends.join(subject)));
+            .thenCompose(found ->
+                found.isPresent()
+                    ? raiseLast(found.get().cursor().number())
+                    : appends.join(subject)));
   }
 
   private CompletionStage<Void> append(List<String> subjects) {
@@ -130,13 +127,12 @@ public final class ErasureLog {
     return Stages.results(
             subjects.size(),
             i -> rows.create(row(ReservedSubjects.erasure(first + i), subjects.get(i))))
-        .thenApply(
-            winners -> {
-              for (int i = 0; i < winners.size(); i++) {
-                numbers.put(winners.get(i).encrypted().utf8String(), first + i);
-              }
-              return first + winners.size() - 1;
-            });
+        .thenApply(winners -> {
+          for (int i = 0; i < winners.size(); i++) {
+            numbers.put(winners.get(i).encrypted().utf8String(), first + i);
+          }
+          return first + winners.size() - 1;
+        });
   }
 
   private CompletionStage<Void> storeNumbers(List<String> subjects, Map<String, Long> numbers) {
@@ -154,11 +150,10 @@ public final class ErasureLog {
     return rows.read(ReservedSubjects.LAST_ERASURE)
         .thenCompose(
             found -> found.isPresent() ? completedFuture(found.get()) : rows.create(wanted))
-        .thenCompose(
-            found ->
-                numberIn(found) >= number
-                    ? completedFuture(true)
-                    : rows.replace(found, wanted.encrypted()))
+        .thenCompose(found ->
+            numberIn(found) >= number
+                ? completedFuture(true)
+                : rows.replace(found, wanted.encrypted()))
         .thenCompose(isStored -> isStored ? completedFuture(null) : raiseLast(number));
   }
 
@@ -180,9 +175,8 @@ public final class ErasureLog {
     return number == 0
         ? completedFuture(Optional.empty())
         : rows.read(ReservedSubjects.erasure(number))
-            .thenApply(
-                found ->
-                    found.filter(row -> row.encrypted().nonEmpty()).map(row -> entry(number, row)));
+            .thenApply(found ->
+                found.filter(row -> row.encrypted().nonEmpty()).map(row -> entry(number, row)));
   }
 
   private static Entry entry(long number, StoredKey row) {

@@ -69,15 +69,13 @@ public final class ObjectSerialization {
   }
 
   public CompletableFuture<SerializedObject> serialize(Object object) {
-    return catching(
-        () -> {
-          Serializer serializer = serialization.findSerializerFor(object);
-          return serializer instanceof AsyncSerializer async
-              ? callAsync(() -> async.toBinaryAsync(object))
-                  .thenApply(bytes -> serialized(serializer, object, bytes))
-              : completedFuture(
-                  serialized(serializer, object, serialization.serialize(object).get()));
-        });
+    return catching(() -> {
+      Serializer serializer = serialization.findSerializerFor(object);
+      return serializer instanceof AsyncSerializer async
+          ? callAsync(() -> async.toBinaryAsync(object))
+              .thenApply(bytes -> serialized(serializer, object, bytes))
+          : completedFuture(serialized(serializer, object, serialization.serialize(object).get()));
+    });
   }
 
   private static <T> CompletableFuture<T> catching(Callable<CompletableFuture<T>> call) {
@@ -98,15 +96,14 @@ public final class ObjectSerialization {
 
   public CompletableFuture<Object> deserialize(SerializedObject object) {
     byte[] bytes = object.bytes().toArrayUnsafe();
-    return catching(
-        () -> {
-          Option<Serializer> serializer =
-              serialization.serializerByIdentity().get(object.serializerId());
-          return serializer.nonEmpty() && serializer.get() instanceof AsyncSerializer async
-              ? callAsync(() -> async.fromBinaryAsync(bytes, object.manifest()))
-              : completedFuture(
-                  serialization.deserialize(bytes, object.serializerId(), object.manifest()).get());
-        });
+    return catching(() -> {
+      Option<Serializer> serializer =
+          serialization.serializerByIdentity().get(object.serializerId());
+      return serializer.nonEmpty() && serializer.get() instanceof AsyncSerializer async
+          ? callAsync(() -> async.fromBinaryAsync(bytes, object.manifest()))
+          : completedFuture(
+              serialization.deserialize(bytes, object.serializerId(), object.manifest()).get());
+    });
   }
 
   /**
@@ -121,21 +118,20 @@ public final class ObjectSerialization {
     }
     return deserialize(metadata)
         .thenApply(Optional::ofNullable)
-        .exceptionally(
-            failure -> {
-              Throwable cause = Stages.unwrap(failure);
-              requireDispensable(metadata, cause);
-              if (mayWarn()) {
-                LOG.warn(
-                    "The metadata of '{}' at {} (serializer {}, manifest '{}') cannot be read, and is left out: {}. This is logged once a minute",
-                    persistenceId,
-                    sequenceNr,
-                    metadata.serializerId(),
-                    metadata.manifest(),
-                    cause.toString());
-              }
-              return Optional.empty();
-            });
+        .exceptionally(failure -> {
+          Throwable cause = Stages.unwrap(failure);
+          requireDispensable(metadata, cause);
+          if (mayWarn()) {
+            LOG.warn(
+                "The metadata of '{}' at {} (serializer {}, manifest '{}') cannot be read, and is left out: {}. This is logged once a minute",
+                persistenceId,
+                sequenceNr,
+                metadata.serializerId(),
+                metadata.manifest(),
+                cause.toString());
+          }
+          return Optional.empty();
+        });
   }
 
   private static void requireDispensable(SerializedObject metadata, Throwable failure) {
@@ -157,10 +153,8 @@ public final class ObjectSerialization {
   private static boolean isUnknownType(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .limit(MAX_CAUSES)
-        .anyMatch(
-            cause ->
-                cause instanceof NotSerializableException
-                    || cause instanceof ClassNotFoundException);
+        .anyMatch(cause ->
+            cause instanceof NotSerializableException || cause instanceof ClassNotFoundException);
   }
 
   private boolean mayWarn() {

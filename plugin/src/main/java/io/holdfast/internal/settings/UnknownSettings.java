@@ -80,14 +80,13 @@ final class UnknownSettings {
   }
 
   private void addPaths(String prefix, ConfigObject section) {
-    section.forEach(
-        (key, value) -> {
-          String path = prefix + ConfigUtil.joinPath(key);
-          currentPaths.add(path);
-          if (value instanceof ConfigObject inner) {
-            addPaths(path + ".", inner);
-          }
-        });
+    section.forEach((key, value) -> {
+      String path = prefix + ConfigUtil.joinPath(key);
+      currentPaths.add(path);
+      if (value instanceof ConfigObject inner) {
+        addPaths(path + ".", inner);
+      }
+    });
   }
 
   private void compare(String prefix, ConfigObject section, ConfigObject knownSection) {
@@ -127,11 +126,10 @@ final class UnknownSettings {
   /** Whether an entry is probably one from any level of a known section, misspelt or misplaced. */
   private static boolean resemblesAnyIn(String name, ConfigValue value, ConfigObject section) {
     return section.entrySet().stream()
-        .anyMatch(
-            ours ->
-                resembles(name, value, ours.getKey(), ours.getValue())
-                    || (ours.getValue() instanceof ConfigObject inner
-                        && resemblesAnyIn(name, value, inner)));
+        .anyMatch(ours ->
+            resembles(name, value, ours.getKey(), ours.getValue())
+                || (ours.getValue() instanceof ConfigObject inner
+                    && resemblesAnyIn(name, value, inner)));
   }
 
   /** Sections resemble each other if their names are roughly alike, and they share a key. */
@@ -154,10 +152,9 @@ final class UnknownSettings {
   /** Whether a section has this key at any level, allowing for typos. */
   private static boolean hasKey(ConfigObject section, String key) {
     return section.entrySet().stream()
-        .anyMatch(
-            ours ->
-                isSpeltLike(key, ours.getKey())
-                    || (ours.getValue() instanceof ConfigObject inner && hasKey(inner, key)));
+        .anyMatch(ours ->
+            isSpeltLike(key, ours.getKey())
+                || (ours.getValue() instanceof ConfigObject inner && hasKey(inner, key)));
   }
 
   /** Allows one typo in a name of 6–10 characters, two in one of 11–15, and so on. */

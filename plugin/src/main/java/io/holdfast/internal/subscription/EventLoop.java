@@ -31,8 +31,7 @@ public interface EventLoop {
   /** Passes the result of a stage, or its failure without wrapper, to a callback on this loop. */
   default <T> void whenComplete(
       CompletionStage<T> stage, BiConsumer<@Nullable T, @Nullable Throwable> callback) {
-    stage.whenComplete(
-        (value, failure) ->
-            execute(() -> callback.accept(value, failure == null ? null : Stages.unwrap(failure))));
+    stage.whenComplete((value, failure) ->
+        execute(() -> callback.accept(value, failure == null ? null : Stages.unwrap(failure))));
   }
 }

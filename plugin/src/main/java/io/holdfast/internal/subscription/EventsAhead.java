@@ -30,15 +30,14 @@ public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag, Optional<D
     Counter counter = new Counter(reads.local().clocks().wall().millis());
     return reads
         .scan(offset, counter::add)
-        .exceptionallyCompose(
-            failure -> {
-              // Such as an offset whose rows of the log are deleted.
-              if (Stages.unwrap(failure) instanceof RejectedException) {
-                counter.addUnreadable();
-                return completedFuture(null);
-              }
-              return failedFuture(failure);
-            })
+        .exceptionallyCompose(failure -> {
+          // Such as an offset whose rows of the log are deleted.
+          if (Stages.unwrap(failure) instanceof RejectedException) {
+            counter.addUnreadable();
+            return completedFuture(null);
+          }
+          return failedFuture(failure);
+        })
         .thenApply(done -> counter.result());
   }
 

@@ -47,12 +47,11 @@ final class Bookmarks {
         ? completedFuture(known)
         : storage
             .with(tables -> tables.writers().readOne(number))
-            .thenApply(
-                found -> {
-                  Optional<String> id = found.map(writer -> writer.id().toString());
-                  id.ifPresent(it -> writerIds.put(number, it));
-                  return id.orElse("");
-                });
+            .thenApply(found -> {
+              Optional<String> id = found.map(writer -> writer.id().toString());
+              id.ifPresent(it -> writerIds.put(number, it));
+              return id.orElse("");
+            });
   }
 
   CompletionStage<Optional<FeedOffset>> resolve(String bookmark) {

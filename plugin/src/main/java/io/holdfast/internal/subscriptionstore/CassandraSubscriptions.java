@@ -75,11 +75,10 @@ public final class CassandraSubscriptions implements SubscriptionStore {
             .flatMap(part -> part.storeId().stream())
             .findFirst();
     return feed.storeId()
-        .thenCompose(
-            own ->
-                named.isEmpty() || named.get().equals(own)
-                    ? completedFuture(false)
-                    : storage.with(tables -> tables.settings().isFormerId(named.get())));
+        .thenCompose(own ->
+            named.isEmpty() || named.get().equals(own)
+                ? completedFuture(false)
+                : storage.with(tables -> tables.settings().isFormerId(named.get())));
   }
 
   private <T> CompletionStage<T> definitions(
@@ -110,11 +109,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   public CompletionStage<Subscription> register(String name, int instances, FeedOffset from) {
     return feed.storeId() // Fails if the feed is off.
         .thenCompose(storeId -> definitions(table -> table.read(name)))
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? completedFuture(found.get())
-                    : registerNew(name, instances, from))
+        .thenCompose(found ->
+            found.isPresent() ? completedFuture(found.get()) : registerNew(name, instances, from))
         .thenApply(row -> Retirement.requireInService(Optional.of(subscription(row))));
   }
 
@@ -177,32 +173,27 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Map<String, Subscription>> readEach(List<String> names) {
     return definitions(table -> table.read(names))
-        .thenApply(
-            rows ->
-                rows.entrySet().stream()
-                    .collect(
-                        Collectors.toMap(Map.Entry::getKey, row -> subscription(row.getValue()))));
+        .thenApply(rows ->
+            rows.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, row -> subscription(row.getValue()))));
   }
 
   @Override
   public CompletionStage<SortedMap<String, Subscription>> findAll() {
     return definitions(SubscriptionsTable::readAll)
-        .thenApply(
-            rows -> {
-              SortedMap<String, Subscription> all = new TreeMap<>();
-              rows.forEach((name, row) -> all.put(name, subscription(row)));
-              return all;
-            });
+        .thenApply(rows -> {
+          SortedMap<String, Subscription> all = new TreeMap<>();
+          rows.forEach((name, row) -> all.put(name, subscription(row)));
+          return all;
+        });
   }
 
   @Override
   public CompletionStage<Optional<RequestRow>> request(String name, int number) {
     return instances(table -> table.read(name, number))
-        .thenApply(
-            found ->
-                found.flatMap(
-                    row ->
-                        reported(row).map(stored -> new RequestRow(row.owner(), stored.state()))));
+        .thenApply(found ->
+            found.flatMap(
+                row -> reported(row).map(stored -> new RequestRow(row.owner(), stored.state()))));
   }
 
   @Override
@@ -235,15 +226,14 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   /** The table refuses a reset without a row, or during a rescaling, which may be over by now. */
   private CompletionStage<Void> explainOrRetryReset(String name, FeedOffset to) {
     return definitions(table -> table.read(name))
-        .thenCompose(
-            found -> {
-              requireRow(name, found.isPresent());
-              Subscription now = subscription(found.orElseThrow());
-              if (now.isRescaling()) {
-                throw now.stillRescaling();
-              }
-              return reset(name, to);
-            });
+        .thenCompose(found -> {
+          requireRow(name, found.isPresent());
+          Subscription now = subscription(found.orElseThrow());
+          if (now.isRescaling()) {
+            throw now.stillRescaling();
+          }
+          return reset(name, to);
+        });
   }
 
   @Override
@@ -413,16 +403,15 @@ public final class CassandraSubscriptions implements SubscriptionStore {
 
   static Optional<Progress> reported(InstanceRow row) {
     return Optional.ofNullable(row.progress())
-        .map(
-            stored ->
-                new Progress(
-                    stored.generation(),
-                    FeedOffset.parse(stored.offset()),
-                    stored.state(),
-                    stored.attempts(),
-                    stored.error(),
-                    stored.at(),
-                    stored.pulse()));
+        .map(stored ->
+            new Progress(
+                stored.generation(),
+                FeedOffset.parse(stored.offset()),
+                stored.state(),
+                stored.attempts(),
+                stored.error(),
+                stored.at(),
+                stored.pulse()));
   }
 
   private static ParkedEvent parkedEvent(ParkedRow row) {

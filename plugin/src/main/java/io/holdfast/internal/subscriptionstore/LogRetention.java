@@ -105,15 +105,14 @@ public final class LogRetention {
   private void run(Duration maxAge) {
     storage
         .with(tables -> tables.version().deletesLogs() ? trimAll(maxAge) : completedFuture(null))
-        .whenComplete(
-            (deleted, failure) -> {
-              if (failure != null) {
-                LOG.info(
-                    "Could not delete old rows of the writer logs; it is tried again: {}",
-                    Stages.unwrap(failure).toString());
-              }
-              ended();
-            });
+        .whenComplete((deleted, failure) -> {
+          if (failure != null) {
+            LOG.info(
+                "Could not delete old rows of the writer logs; it is tried again: {}",
+                Stages.unwrap(failure).toString());
+          }
+          ended();
+        });
   }
 
   private CompletionStage<Void> trimAll(Duration maxAge) {
@@ -136,23 +135,21 @@ public final class LogRetention {
       long from, List<RegisteredWriter> found) {
     return storage
         .readWriters(from)
-        .thenCompose(
-            writers -> {
-              found.addAll(writers);
-              return writers.isEmpty()
-                  ? completedFuture(found)
-                  : readWriters(from + writers.size(), found);
-            });
+        .thenCompose(writers -> {
+          found.addAll(writers);
+          return writers.isEmpty()
+              ? completedFuture(found)
+              : readWriters(from + writers.size(), found);
+        });
   }
 
   private CompletionStage<List<Place>> readPlaces() {
     List<Place> places = new ArrayList<>();
     return storage
         .with(tables -> tables.subscriptions().readAll())
-        .thenCompose(
-            rows ->
-                Stages.oneByOne(
-                    rows.entrySet(), row -> addPlaces(row.getKey(), row.getValue(), places)))
+        .thenCompose(rows ->
+            Stages.oneByOne(
+                rows.entrySet(), row -> addPlaces(row.getKey(), row.getValue(), places)))
         .thenApply(read -> places);
   }
 
@@ -227,15 +224,14 @@ public final class LogRetention {
     Long formerBegin = begins.get(id);
     return (formerBegin == null ? completedFuture(null) : deletion.delete(id, formerBegin, needed))
         .thenCompose(deleted -> deletion.moveBegin(id, needed, cutoff))
-        .thenCompose(
-            begin -> {
-              begins.put(id, begin.position());
-              // A "last" beginning moves only if the log grows, which an ended log does not.
-              boolean canMoveAgain = !begin.isLast() || writer.end().isEmpty();
-              boolean hasMoved = formerBegin == null || formerBegin != begin.position();
-              boolean isFinished = !canMoveAgain && !hasMoved && needed > begin.position();
-              return isFinished ? recordTrimmed(writer) : completedFuture(null);
-            });
+        .thenCompose(begin -> {
+          begins.put(id, begin.position());
+          // A "last" beginning moves only if the log grows, which an ended log does not.
+          boolean canMoveAgain = !begin.isLast() || writer.end().isEmpty();
+          boolean hasMoved = formerBegin == null || formerBegin != begin.position();
+          boolean isFinished = !canMoveAgain && !hasMoved && needed > begin.position();
+          return isFinished ? recordTrimmed(writer) : completedFuture(null);
+        });
   }
 
   /** Later runs skip this log: it has ended, and all rows before its final beginning are gone. */

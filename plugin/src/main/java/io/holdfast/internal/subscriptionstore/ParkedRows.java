@@ -80,14 +80,13 @@ public record ParkedRows(
     List<Integer> partitions = IntStream.range(0, definition.partitions()).boxed().toList();
     return Stages.results(partitions, partition -> store.firstParked(name, partition, limit + 1))
         .thenCompose(this::confirmed)
-        .thenApply(
-            found -> {
-              List<ParkedEvent> whole =
-                  found.stream().flatMap(rows -> wholeEvents(rows, limit)).toList();
-              return new Listing(
-                  withoutRetried(latestOfEach(whole)),
-                  found.stream().anyMatch(rows -> rows.size() > limit));
-            });
+        .thenApply(found -> {
+          List<ParkedEvent> whole =
+              found.stream().flatMap(rows -> wholeEvents(rows, limit)).toList();
+          return new Listing(
+              withoutRetried(latestOfEach(whole)),
+              found.stream().anyMatch(rows -> rows.size() > limit));
+        });
   }
 
   /** Leaves out the event at which the read stopped, since its latest row may be missing. */
@@ -135,11 +134,10 @@ public record ParkedRows(
     return listPartitions(slices.min() / slicesPerPartition, slices.max() / slicesPerPartition)
         .thenApply(events -> events.stream().filter(event -> event.instance() == instance).toList())
         .thenApply(Optional::of)
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof TooManyTombstonesException
-                    ? completedFuture(Optional.empty())
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof TooManyTombstonesException
+                ? completedFuture(Optional.empty())
+                : failedFuture(failure));
   }
 
   /** The number of an instance's events among {@link #all}; empty if they cannot be listed. */

@@ -246,18 +246,17 @@ public interface SubscriptionStore {
    */
   default CompletionStage<Void> requestInstances(String name, int instances) {
     return read(name)
-        .thenCompose(
-            stored -> {
-              int planned = stored.isRescaling() ? stored.nextInstances() : stored.instances();
-              if (instances == planned) {
-                return completedFuture(null);
-              } else if (stored.isRescaling()) {
-                throw stored.stillRescaling();
-              }
-              return setNextInstances(name, stored, instances)
-                  .thenCompose(
-                      done -> done ? completedFuture(null) : requestInstances(name, instances));
-            });
+        .thenCompose(stored -> {
+          int planned = stored.isRescaling() ? stored.nextInstances() : stored.instances();
+          if (instances == planned) {
+            return completedFuture(null);
+          } else if (stored.isRescaling()) {
+            throw stored.stillRescaling();
+          }
+          return setNextInstances(name, stored, instances)
+              .thenCompose(
+                  done -> done ? completedFuture(null) : requestInstances(name, instances));
+        });
   }
 
   /** Passes the reason when this node must not use the store any more. */

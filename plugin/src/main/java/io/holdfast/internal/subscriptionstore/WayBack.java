@@ -83,15 +83,13 @@ final class WayBack {
   }
 
   private CompletionStage<Void> require(Predicate<SchemaVersion> feature, String name) {
-    return storage.with(
-        tables ->
-            tables
-                .allows(feature)
-                .thenCompose(
-                    isAllowed ->
-                        isAllowed
-                            ? completedFuture(null)
-                            : failedFuture(tooEarly(name, tables.version()))));
+    return storage.with(tables ->
+        tables
+            .allows(feature)
+            .thenCompose(isAllowed ->
+                isAllowed
+                    ? completedFuture(null)
+                    : failedFuture(tooEarly(name, tables.version()))));
   }
 
   private static StorageException tooEarly(String feature, SchemaVersion version) {

@@ -71,11 +71,10 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
   CompletionStage<Long> run(long from) {
     return storage
         .readWriters(from)
-        .thenCompose(
-            page ->
-                page.isEmpty() && from > RegisteredWriter.FIRST_NUMBER
-                    ? run(RegisteredWriter.FIRST_NUMBER) // That entry has been deleted since.
-                    : search(from, page, new Progress(/* failures= */ 0, /* hasRivals= */ false)));
+        .thenCompose(page ->
+            page.isEmpty() && from > RegisteredWriter.FIRST_NUMBER
+                ? run(RegisteredWriter.FIRST_NUMBER) // That entry has been deleted since.
+                : search(from, page, new Progress(/* failures= */ 0, /* hasRivals= */ false)));
   }
 
   /** Reads the list until it has this writer. At its end, the writer becomes a candidate. */
@@ -100,11 +99,10 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
   private CompletionStage<Long> awaitTurn(long number, Seen seen, Progress progress) {
     return storage
         .readCandidates(number)
-        .thenCompose(
-            candidates ->
-                candidates.isPresent() // Absent once the number is taken, perhaps for this writer.
-                    ? enterOrWait(number, new ArrayList<>(candidates.get()), seen, progress)
-                    : search(number, progress.lost()));
+        .thenCompose(candidates ->
+            candidates.isPresent() // Absent once the number is taken, perhaps for this writer.
+                ? enterOrWait(number, new ArrayList<>(candidates.get()), seen, progress)
+                : search(number, progress.lost()));
   }
 
   private CompletionStage<Long> enterOrWait(
@@ -149,11 +147,10 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
   private CompletionStage<Long> afterRefusalOfAll(long number, Progress progress) {
     return storage
         .readWriters(number)
-        .thenCompose(
-            page ->
-                page.isEmpty() // This number is still free, so only a later one was in the way.
-                    ? enterAlone(number, progress)
-                    : search(number, page, progress.lost()));
+        .thenCompose(page ->
+            page.isEmpty() // This number is still free, so only a later one was in the way.
+                ? enterAlone(number, progress)
+                : search(number, page, progress.lost()));
   }
 
   /** A write that has failed may still be applied, so its retry begins with a search. */
@@ -163,15 +160,14 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
       Progress progress,
       Supplier<CompletionStage<Long>> ifRefused) {
     return write
-        .<CompletionStage<Long>>handle(
-            (applied, failure) -> {
-              if (failure == null) {
-                return applied ? completedFuture(number) : ifRefused.get();
-              }
-              return progress.failures() + 1 < ATTEMPTS
-                  ? search(number, progress.failed())
-                  : failedFuture(failure);
-            })
+        .<CompletionStage<Long>>handle((applied, failure) -> {
+          if (failure == null) {
+            return applied ? completedFuture(number) : ifRefused.get();
+          }
+          return progress.failures() + 1 < ATTEMPTS
+              ? search(number, progress.failed())
+              : failedFuture(failure);
+        })
         .thenCompose(next -> next);
   }
 }

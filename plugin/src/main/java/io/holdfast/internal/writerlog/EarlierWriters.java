@@ -47,16 +47,14 @@ public record EarlierWriters(WriterStorage storage, KnownWriters known) {
   }
 
   private CompletionStage<KnownWriters> readFrom(long first) {
-    return known.earlierReads.run(
-        () ->
-            first >= known.completeFrom()
-                ? completedFuture(known)
-                : readMissing(first, new ArrayList<>())
-                    .thenApply(
-                        missing -> {
-                          known.addEarlier(first, missing);
-                          return known;
-                        }));
+    return known.earlierReads.run(() ->
+        first >= known.completeFrom()
+            ? completedFuture(known)
+            : readMissing(first, new ArrayList<>())
+                .thenApply(missing -> {
+                  known.addEarlier(first, missing);
+                  return known;
+                }));
   }
 
   private CompletionStage<List<RegisteredWriter>> readMissing(
@@ -67,22 +65,21 @@ public record EarlierWriters(WriterStorage storage, KnownWriters known) {
     }
     return storage
         .readWriters(from)
-        .thenCompose(
-            page -> {
-              if (page.isEmpty()) {
-                throw new DamageException(
-                    null,
-                    "entry %s of the table 'writers' is gone; run 'holdfast verify' for the remedy"
-                        .formatted(from));
-              }
-              CompletionStage<?> all = completedFuture(null);
-              for (RegisteredWriter entry : page) {
-                if (entry.number() < end && !known.contains(entry.number())) {
-                  all = all.thenCompose(done -> withEnd(entry)).thenApply(missing::add);
-                }
-              }
-              return all.thenCompose(done -> readMissing(from + page.size(), missing));
-            });
+        .thenCompose(page -> {
+          if (page.isEmpty()) {
+            throw new DamageException(
+                null,
+                "entry %s of the table 'writers' is gone; run 'holdfast verify' for the remedy"
+                    .formatted(from));
+          }
+          CompletionStage<?> all = completedFuture(null);
+          for (RegisteredWriter entry : page) {
+            if (entry.number() < end && !known.contains(entry.number())) {
+              all = all.thenCompose(done -> withEnd(entry)).thenApply(missing::add);
+            }
+          }
+          return all.thenCompose(done -> readMissing(from + page.size(), missing));
+        });
   }
 
   /** The summary implies that this log has ended. A restored entry may lack the end, so read it. */
@@ -91,9 +88,8 @@ public record EarlierWriters(WriterStorage storage, KnownWriters known) {
         ? completedFuture(entry)
         : storage
             .readLogEnd(entry.id())
-            .thenApply(
-                end ->
-                    new RegisteredWriter(
-                        entry.number(), entry.id(), entry.lastHeartbeat(), OptionalLong.of(end)));
+            .thenApply(end ->
+                new RegisteredWriter(
+                    entry.number(), entry.id(), entry.lastHeartbeat(), OptionalLong.of(end)));
   }
 }

@@ -59,13 +59,11 @@ public final class LogDeletion {
   public CompletionStage<Begin> moveBegin(UUID writer, long needed, Instant before) {
     return storage
         .readLogBegin(writer)
-        .thenCompose(
-            begin ->
-                needed <= begin.position()
-                    ? completedFuture(new Begin(begin.position(), /* isLast= */ false))
-                    : readEnd(writer)
-                        .thenCompose(
-                            end -> moveWithin(writer, begin.position(), end, needed, before)));
+        .thenCompose(begin ->
+            needed <= begin.position()
+                ? completedFuture(new Begin(begin.position(), /* isLast= */ false))
+                : readEnd(writer)
+                    .thenCompose(end -> moveWithin(writer, begin.position(), end, needed, before)));
   }
 
   /**
@@ -83,19 +81,18 @@ public final class LogDeletion {
       UUID writer, long begin, long end, long needed, Instant before) {
     return storage
         .readLog(writer, Math.max(begin, end - 1))
-        .thenCompose(
-            lastRow -> {
-              long deletableTo = lastRow.isEmpty() ? begin : lastRow.get(0).deletableTo();
-              long unneededTo = Math.min(needed, deletableTo);
-              if (unneededTo <= begin) {
-                return completedFuture(new Begin(begin, /* isLast= */ deletableTo <= begin));
-              }
-              CompletionStage<Long> oldEnoughTo =
-                  lastRow.get(0).loggedAt().isBefore(before) // Then all rows are old enough.
-                      ? completedFuture(unneededTo)
-                      : firstSince(storage, writer, before, begin, unneededTo);
-              return oldEnoughTo.thenCompose(to -> storeBegin(writer, begin, to, deletableTo));
-            });
+        .thenCompose(lastRow -> {
+          long deletableTo = lastRow.isEmpty() ? begin : lastRow.get(0).deletableTo();
+          long unneededTo = Math.min(needed, deletableTo);
+          if (unneededTo <= begin) {
+            return completedFuture(new Begin(begin, /* isLast= */ deletableTo <= begin));
+          }
+          CompletionStage<Long> oldEnoughTo =
+              lastRow.get(0).loggedAt().isBefore(before) // Then all rows are old enough.
+                  ? completedFuture(unneededTo)
+                  : firstSince(storage, writer, before, begin, unneededTo);
+          return oldEnoughTo.thenCompose(to -> storeBegin(writer, begin, to, deletableTo));
+        });
   }
 
   private CompletionStage<Begin> storeBegin(UUID writer, long from, long to, long deletableTo) {
@@ -129,10 +126,9 @@ public final class LogDeletion {
     long middle = low + (high - low) / 2;
     return storage
         .readLog(writer, middle)
-        .thenCompose(
-            rows ->
-                !rows.isEmpty() && rows.get(0).loggedAt().isBefore(time)
-                    ? firstSince(storage, writer, time, middle + 1, high)
-                    : firstSince(storage, writer, time, low, middle));
+        .thenCompose(rows ->
+            !rows.isEmpty() && rows.get(0).loggedAt().isBefore(time)
+                ? firstSince(storage, writer, time, middle + 1, high)
+                : firstSince(storage, writer, time, low, middle));
   }
 }

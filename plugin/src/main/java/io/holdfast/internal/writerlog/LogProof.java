@@ -92,11 +92,10 @@ public final class LogProof {
       return completedFuture(new Result(Map.of(), unproved));
     }
     return logs.find(batch)
-        .thenCompose(
-            found ->
-                found.isPresent() && found.get().isAcknowledged()
-                    ? checkLimit(previous, batch, found.get(), unproved)
-                    : searchDeletedLogRows(previous, batch, unproved));
+        .thenCompose(found ->
+            found.isPresent() && found.get().isAcknowledged()
+                ? checkLimit(previous, batch, found.get(), unproved)
+                : searchDeletedLogRows(previous, batch, unproved));
   }
 
   /**
@@ -115,32 +114,29 @@ public final class LogProof {
         ? completedFuture(proved)
         : storage
             .readLogLimit(batch.writer())
-            .thenCompose(
-                limit ->
-                    found.position() < limit
-                        ? completedFuture(proved)
-                        : searchAdopted(previous, batch, unproved));
+            .thenCompose(limit ->
+                found.position() < limit
+                    ? completedFuture(proved)
+                    : searchAdopted(previous, batch, unproved));
   }
 
   private CompletionStage<Result> searchDeletedLogRows(
       PreviousOwner previous, StoredBatch batch, List<StoredBatch> unproved) {
     return logs.wasInDeletedRows(batch)
-        .thenCompose(
-            logged ->
-                logged
-                    ? afterWholeLog(batch.writer(), unproved)
-                    : searchAdopted(previous, batch, unproved));
+        .thenCompose(logged ->
+            logged
+                ? afterWholeLog(batch.writer(), unproved)
+                : searchAdopted(previous, batch, unproved));
   }
 
   private CompletionStage<Result> searchAdopted(
       PreviousOwner previous, StoredBatch batch, List<StoredBatch> unproved) {
     return storage
         .readAdoption(batch.entry())
-        .thenCompose(
-            place ->
-                place.isEmpty()
-                    ? searchBefore(previous, batch, unproved)
-                    : checkAdoption(previous, batch, place.get(), unproved));
+        .thenCompose(place ->
+            place.isEmpty()
+                ? searchBefore(previous, batch, unproved)
+                : checkAdoption(previous, batch, place.get(), unproved));
   }
 
   private CompletionStage<Result> checkAdoption(
@@ -158,13 +154,12 @@ public final class LogProof {
   private CompletionStage<Boolean> isAdoptedAt(AdoptionPlace place, LogEntry batch) {
     return storage
         .readLog(place.writer(), place.position(), 1)
-        .thenCompose(
-            rows ->
-                rows.isEmpty()
-                    ? storage
-                        .readLogBegin(place.writer())
-                        .thenApply(begin -> place.position() < begin.position())
-                    : completedFuture(rows.get(0).adopted().stream().anyMatch(batch::isSame)));
+        .thenCompose(rows ->
+            rows.isEmpty()
+                ? storage
+                    .readLogBegin(place.writer())
+                    .thenApply(begin -> place.position() < begin.position())
+                : completedFuture(rows.get(0).adopted().stream().anyMatch(batch::isSame)));
   }
 
   private CompletionStage<Result> searchBefore(

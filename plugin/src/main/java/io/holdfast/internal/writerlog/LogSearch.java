@@ -143,13 +143,12 @@ public final class LogSearch {
       Query query, long position, @Nullable Found soFar) {
     return pages
         .read(query.writer(), position, query.pageRows(position))
-        .thenCompose(
-            rows -> {
-              Found found = scan(rows, query.wanted(), soFar);
-              return rows.isEmpty() || query.endsWith(rows.get(rows.size() - 1), found)
-                  ? completedFuture(Optional.ofNullable(found))
-                  : readOn(query, position + rows.size(), found);
-            });
+        .thenCompose(rows -> {
+          Found found = scan(rows, query.wanted(), soFar);
+          return rows.isEmpty() || query.endsWith(rows.get(rows.size() - 1), found)
+              ? completedFuture(Optional.ofNullable(found))
+              : readOn(query, position + rows.size(), found);
+        });
   }
 
   /**
@@ -220,10 +219,9 @@ public final class LogSearch {
         ? completedFuture(false)
         : storage
             .readLogBegin(batch.writer())
-            .thenCompose(
-                begin ->
-                    batch.logPosition() < begin.position()
-                        ? storage.isUnlogged(batch.entry()).thenApply(unlogged -> !unlogged)
-                        : completedFuture(false));
+            .thenCompose(begin ->
+                batch.logPosition() < begin.position()
+                    ? storage.isUnlogged(batch.entry()).thenApply(unlogged -> !unlogged)
+                    : completedFuture(false));
   }
 }

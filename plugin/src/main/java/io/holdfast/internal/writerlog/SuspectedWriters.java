@@ -109,9 +109,8 @@ public final class SuspectedWriters {
     KnownWriters known = list.known();
     return storage
         .readEntries(numbers)
-        .thenAccept(
-            found ->
-                known.add(found.stream().filter(entry -> known.contains(entry.number())).toList()));
+        .thenAccept(found ->
+            known.add(found.stream().filter(entry -> known.contains(entry.number())).toList()));
   }
 
   /** Whether the last look has found the writer's heartbeat unchanged. */

@@ -72,18 +72,17 @@ public final class WriterListReader {
         one -> one.number() <= last && one.id().equals(known.get(one.number()).id());
     return storage
         .readEntries(numbers)
-        .thenCompose(
-            found -> {
-              List<RegisteredWriter> confirmed = found.stream().filter(isKnown).toList();
-              // All numbers but last + 1 must still have their writers, or the list was replaced.
-              if (confirmed.size() < numbers.size() - 1) {
-                replace(known);
-                return readNew();
-              }
-              add(known, confirmed);
-              boolean hasNewWriter = found.size() > confirmed.size();
-              return hasNewWriter ? readNew(known) : completedFuture(null);
-            });
+        .thenCompose(found -> {
+          List<RegisteredWriter> confirmed = found.stream().filter(isKnown).toList();
+          // All numbers but last + 1 must still have their writers, or the list was replaced.
+          if (confirmed.size() < numbers.size() - 1) {
+            replace(known);
+            return readNew();
+          }
+          add(known, confirmed);
+          boolean hasNewWriter = found.size() > confirmed.size();
+          return hasNewWriter ? readNew(known) : completedFuture(null);
+        });
   }
 
   private void replace(KnownWriters known) {
@@ -104,14 +103,13 @@ public final class WriterListReader {
     }
     return storage
         .readWriters(known.last() + 1)
-        .thenCompose(
-            found -> {
-              if (found.isEmpty()) {
-                return completedFuture(null);
-              }
-              add(known, found);
-              return readNew(known);
-            });
+        .thenCompose(found -> {
+          if (found.isEmpty()) {
+            return completedFuture(null);
+          }
+          add(known, found);
+          return readNew(known);
+        });
   }
 
   private void add(KnownWriters known, List<RegisteredWriter> found) {

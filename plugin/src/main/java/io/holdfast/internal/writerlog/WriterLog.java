@@ -254,17 +254,15 @@ public final class WriterLog {
     }
     PendingBatch batch = enqueue(entry, copy, /* isEarly= */ true);
     return stored
-        .whenComplete(
-            (rows, failure) -> {
-              if (failure != null) {
-                fail(List.of(batch), failure);
-              }
-            })
-        .thenCompose(
-            rows ->
-                keepEarlyEntry(batch)
-                    ? answerAfter(batch, fence.get())
-                    : append(entry, copy, fence.get()));
+        .whenComplete((rows, failure) -> {
+          if (failure != null) {
+            fail(List.of(batch), failure);
+          }
+        })
+        .thenCompose(rows ->
+            keepEarlyEntry(batch)
+                ? answerAfter(batch, fence.get())
+                : append(entry, copy, fence.get()));
   }
 
   private PendingBatch enqueue(LogEntry entry, @Nullable BatchCopy copy, boolean isEarly) {
@@ -446,19 +444,18 @@ public final class WriterLog {
     registration
         .number() // The first call puts the writer on the list, where readers find its log.
         .thenCompose(registered -> insertUnlessExpired(row))
-        .whenComplete(
-            (stored, failure) -> {
-              if (failure == null) {
-                onRowStored.accept(row.row);
-                registration.stored(row.row.position());
-                onStored(row);
-              } else if (emptyIfRefused(row, failure)) {
-                fail(row.waiting, StorageException.ofUnknownEffect(failure));
-                insert(row); // Now without batches, so that its position is no gap.
-              } else {
-                failWaitingAndRetry(row, StorageException.ofUnknownEffect(failure));
-              }
-            });
+        .whenComplete((stored, failure) -> {
+          if (failure == null) {
+            onRowStored.accept(row.row);
+            registration.stored(row.row.position());
+            onStored(row);
+          } else if (emptyIfRefused(row, failure)) {
+            fail(row.waiting, StorageException.ofUnknownEffect(failure));
+            insert(row); // Now without batches, so that its position is no gap.
+          } else {
+            failWaitingAndRetry(row, StorageException.ofUnknownEffect(failure));
+          }
+        });
   }
 
   private CompletionStage<Void> insertUnlessExpired(OpenRow row) {

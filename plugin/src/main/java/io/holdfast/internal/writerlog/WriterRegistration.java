@@ -202,17 +202,15 @@ final class WriterRegistration {
   private CompletionStage<Void> heartbeat(CompletableFuture<Long> registered) {
     Moment began = clocks.now();
     return registered
-        .thenCompose(
-            own ->
-                heartbeats.run(() -> storage.heartbeat(writer, own, nextHeartbeatTime(), idleAt)))
-        .thenCompose(
-            hasEntry -> {
-              if (hasEntry) {
-                recordSuccess(began);
-                return completedFuture(null);
-              }
-              return registerAgain(registered).thenApply(own -> null);
-            });
+        .thenCompose(own ->
+            heartbeats.run(() -> storage.heartbeat(writer, own, nextHeartbeatTime(), idleAt)))
+        .thenCompose(hasEntry -> {
+          if (hasEntry) {
+            recordSuccess(began);
+            return completedFuture(null);
+          }
+          return registerAgain(registered).thenApply(own -> null);
+        });
   }
 
   /** Replaces a deleted entry, because readers find the log only through an entry. */
@@ -230,10 +228,9 @@ final class WriterRegistration {
     WriterListReader list = new WriterListReader(storage);
     return list.read()
         .thenApply(read -> list.known().living().stream().filter(this::isDead).toList())
-        .thenCompose(
-            dead ->
-                Stages.oneByOne(
-                    dead, other -> new WriterList(storage).end(other, clocks.wall().instant())));
+        .thenCompose(dead ->
+            Stages.oneByOne(
+                dead, other -> new WriterList(storage).end(other, clocks.wall().instant())));
   }
 
   private boolean isDead(RegisteredWriter other) {
@@ -254,19 +251,16 @@ final class WriterRegistration {
       return completedFuture(null);
     }
     return registered
-        .thenCompose(
-            own ->
-                isClosed
-                    .get()
-                    .thenCompose(
-                        closed ->
-                            closed
-                                ? storage.closeLog(writer, own, end, clocks.wall().instant())
-                                : storage.retire(writer, own, end, clocks.wall().instant())))
-        .thenCompose(
-            hasEntry ->
-                hasEntry
-                    ? completedFuture(null)
-                    : registerAgain(registered).thenCompose(again -> retire(end, isClosed)));
+        .thenCompose(own ->
+            isClosed
+                .get()
+                .thenCompose(closed ->
+                    closed
+                        ? storage.closeLog(writer, own, end, clocks.wall().instant())
+                        : storage.retire(writer, own, end, clocks.wall().instant())))
+        .thenCompose(hasEntry ->
+            hasEntry
+                ? completedFuture(null)
+                : registerAgain(registered).thenCompose(again -> retire(end, isClosed)));
   }
 }

@@ -204,12 +204,11 @@ class CommandServiceTest {
   void decidesAgainOnWhatIsNewAfterAConflict() throws Exception {
     fill(4);
     AtomicInteger rivals = new AtomicInteger(2);
-    list.beforeAppend(
-        () -> {
-          if (rivals.getAndDecrement() > 0) {
-            list.add(new Added(list.events().size() + 1));
-          }
-        });
+    list.beforeAppend(() -> {
+      if (rivals.getAndDecrement() > 0) {
+        list.add(new Added(list.events().size() + 1));
+      }
+    });
 
     Decided<Integer, Added> decided = get(service.handle("stream", new Add(1)));
 

@@ -42,13 +42,12 @@ final class ListStore {
   }
 
   private CompletionStage<?> call(Method method, Object[] arguments) {
-    return CompletableFuture.supplyAsync(
-        () ->
-            switch (method.getName()) {
-              case "readStream" -> read((ReadStreamOptions) arguments[1]);
-              case "appendBatch" -> append((AppendBatchInput) arguments[0]);
-              default -> throw new UnsupportedOperationException(method.getName());
-            });
+    return CompletableFuture.supplyAsync(() ->
+        switch (method.getName()) {
+          case "readStream" -> read((ReadStreamOptions) arguments[1]);
+          case "appendBatch" -> append((AppendBatchInput) arguments[0]);
+          default -> throw new UnsupportedOperationException(method.getName());
+        });
   }
 
   private synchronized ReadStreamResult read(ReadStreamOptions options) {

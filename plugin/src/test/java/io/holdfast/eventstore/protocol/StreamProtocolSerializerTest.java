@@ -433,10 +433,8 @@ class StreamProtocolSerializerTest {
   @Test
   void hasNoChangeWithACondition() {
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                change(
-                    new StreamChange.Delete(), ExpectedVersion.noneMatching(EventQuery.all(), 1)))
+        .isThrownBy(() ->
+            change(new StreamChange.Delete(), ExpectedVersion.noneMatching(EventQuery.all(), 1)))
         .withMessageContaining("only an append");
   }
 

@@ -143,10 +143,9 @@ class TracedAppendsTest {
     assertThat(given.events())
         .isEqualTo(
             BATCH.events().stream()
-                .map(
-                    event ->
-                        event.withMetadata(
-                            EventMetadata.empty().with("traceparent", traceParent(spans.span()))))
+                .map(event ->
+                    event.withMetadata(
+                        EventMetadata.empty().with("traceparent", traceParent(spans.span()))))
                 .toList());
     assertThat(spans.span().getAttributes().asMap())
         .containsEntry(AttributeKey.longKey("holdfast.event.count"), 2L)
@@ -166,10 +165,9 @@ class TracedAppendsTest {
     AppendToStreams given = (AppendToStreams) store.call().arguments().get(0);
     assertThat(given.checks()).isEqualTo(input.checks());
     assertThat(given.batches().get(0).events())
-        .allSatisfy(
-            event ->
-                assertThat(event.metadata().entries())
-                    .containsEntry("traceparent", traceParent(spans.span())));
+        .allSatisfy(event ->
+            assertThat(event.metadata().entries())
+                .containsEntry("traceparent", traceParent(spans.span())));
     assertThat(spans.span().getName()).isEqualTo("holdfast.append_all");
     assertThat(spans.span().getAttributes().asMap())
         .isEqualTo(
@@ -327,14 +325,13 @@ class TracedAppendsTest {
     assertThatThrownBy(() -> tracing(new ScriptedStore(defect)).append(INPUT)).isSameAs(defect);
     assertThat(spans.ended())
         .hasSize(2)
-        .allSatisfy(
-            span -> {
-              assertThat(span.getStatus().getDescription()).isEqualTo("defect");
-              assertThat(span.getAttributes().asMap())
-                  .containsEntry(AttributeKey.stringKey("holdfast.outcome"), "failed")
-                  .containsEntry(
-                      AttributeKey.stringKey("error.type"), "java.lang.IllegalStateException");
-            });
+        .allSatisfy(span -> {
+          assertThat(span.getStatus().getDescription()).isEqualTo("defect");
+          assertThat(span.getAttributes().asMap())
+              .containsEntry(AttributeKey.stringKey("holdfast.outcome"), "failed")
+              .containsEntry(
+                  AttributeKey.stringKey("error.type"), "java.lang.IllegalStateException");
+        });
     assertThat(Context.current()).isSameAs(Context.root());
   }
 
@@ -345,11 +342,10 @@ class TracedAppendsTest {
     AtomicReference<Context> inCallback = new AtomicReference<>();
     AtomicReference<List<SpanData>> endedBefore = new AtomicReference<>();
     CompletionStage<AppendResult<String>> stage = tracing(store).within(CALLER).append(INPUT);
-    stage.whenComplete(
-        (result, failure) -> {
-          inCallback.set(Context.current());
-          endedBefore.set(spans.ended());
-        });
+    stage.whenComplete((result, failure) -> {
+      inCallback.set(Context.current());
+      endedBefore.set(spans.ended());
+    });
     assertThat(Context.current()).isSameAs(Context.root());
     assertThat(spans.ended()).isEmpty();
     open.complete(new AppendResult<>(STORED, 5));

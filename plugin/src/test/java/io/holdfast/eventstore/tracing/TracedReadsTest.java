@@ -222,19 +222,18 @@ class TracedReadsTest {
     }
     assertThat(spans.ended().get(0).getSpanId()).isNotEqualTo(spans.ended().get(1).getSpanId());
     assertThat(spans.ended())
-        .allSatisfy(
-            span -> {
-              assertThat(span.getName()).isEqualTo("holdfast.stream");
-              assertThat(span.getKind()).isEqualTo(SpanKind.CLIENT);
-              assertThat(span.getTraceId()).isEqualTo(TRACE);
-              assertThat(span.getParentSpanId()).isEqualTo(CALLER_SPAN);
-              assertThat(span.getAttributes().asMap())
-                  .isEqualTo(
-                      ofStream("holdfast.event.count", 2).toBuilder()
-                          .put("holdfast.outcome", "success")
-                          .build()
-                          .asMap());
-            });
+        .allSatisfy(span -> {
+          assertThat(span.getName()).isEqualTo("holdfast.stream");
+          assertThat(span.getKind()).isEqualTo(SpanKind.CLIENT);
+          assertThat(span.getTraceId()).isEqualTo(TRACE);
+          assertThat(span.getParentSpanId()).isEqualTo(CALLER_SPAN);
+          assertThat(span.getAttributes().asMap())
+              .isEqualTo(
+                  ofStream("holdfast.event.count", 2).toBuilder()
+                      .put("holdfast.outcome", "success")
+                      .build()
+                      .asMap());
+        });
   }
 
   @Test
@@ -253,13 +252,12 @@ class TracedReadsTest {
     Source<StreamDomainEvent<?>, NotUsed> source =
         streamed(
             Source.<StreamDomainEvent<?>>from(List.of(ONE, TWO))
-                .map(
-                    event -> {
-                      if (event.version() == 2) {
-                        throw unavailable;
-                      }
-                      return event;
-                    }));
+                .map(event -> {
+                  if (event.version() == 2) {
+                    throw unavailable;
+                  }
+                  return event;
+                }));
     assertThatThrownBy(() -> get(source.runWith(Sink.ignore(), system)))
         .isInstanceOf(ExecutionException.class)
         .cause()
@@ -312,13 +310,12 @@ class TracedReadsTest {
     assertThat(get(source.runWith(Sink.seq(), system))).isEqualTo(events);
     assertThat(spans.ended())
         .hasSize(2)
-        .allSatisfy(
-            span -> {
-              assertThat(span.getName()).isEqualTo("holdfast.event");
-              assertThat(span.getKind()).isEqualTo(SpanKind.CONSUMER);
-              assertThat(span.getParentSpanContext().isValid()).isFalse();
-              assertThat(span.getTraceId()).isNotEqualTo(TRACE);
-            });
+        .allSatisfy(span -> {
+          assertThat(span.getName()).isEqualTo("holdfast.event");
+          assertThat(span.getKind()).isEqualTo(SpanKind.CONSUMER);
+          assertThat(span.getParentSpanContext().isValid()).isFalse();
+          assertThat(span.getTraceId()).isNotEqualTo(TRACE);
+        });
     assertThat(spans.ended().get(0).getAttributes().asMap())
         .isEqualTo(
             ofStream("holdfast.event.version", 1).toBuilder()

@@ -52,26 +52,23 @@ class GroupCommitTest {
 
   @Test
   void entriesOfABurstGoTogether() {
-    DeferredActions.runAfter(
-        () -> {
-          join(1, 3);
-          assertThat(begun).isEmpty();
-          DeferredActions.runAfter(() -> join(4, 5));
-          assertThat(begun).isEmpty();
-        });
+    DeferredActions.runAfter(() -> {
+      join(1, 3);
+      assertThat(begun).isEmpty();
+      DeferredActions.runAfter(() -> join(4, 5));
+      assertThat(begun).isEmpty();
+    });
     assertThat(begun).containsExactly(List.of(1, 2, 3, 4, 5));
   }
 
   @Test
   void aBurstThatFailsBeginsWhatItLeft() {
     assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                DeferredActions.runAfter(
-                    () -> {
-                      join(1, 1);
-                      throw new IllegalStateException("planted");
-                    }));
+        .isThrownBy(() ->
+            DeferredActions.runAfter(() -> {
+              join(1, 1);
+              throw new IllegalStateException("planted");
+            }));
     assertThat(begun).containsExactly(List.of(1));
     answers.get(0).complete(null);
     join(2, 2);

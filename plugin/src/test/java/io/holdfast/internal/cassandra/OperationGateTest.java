@@ -49,12 +49,10 @@ class OperationGateTest {
 
   @Test
   void doesNotCountWhatDidNotBegin() {
-    assertThatThrownBy(
-            () ->
-                gate.pass(
-                    () -> {
-                      throw new IllegalStateException("begins nothing");
-                    }))
+    assertThatThrownBy(() ->
+            gate.pass(() -> {
+              throw new IllegalStateException("begins nothing");
+            }))
         .hasMessage("begins nothing");
     assertThat(gate.close().toCompletableFuture()).isCompleted();
   }

@@ -37,11 +37,10 @@ final class Answers {
   Answers() {
     system =
         ActorSystem.create(
-            Behaviors.<Answer>receiveMessage(
-                answer -> {
-                  received.add(answer.name() + " " + text(answer.reply()));
-                  return Behaviors.same();
-                }),
+            Behaviors.<Answer>receiveMessage(answer -> {
+              received.add(answer.name() + " " + text(answer.reply()));
+              return Behaviors.same();
+            }),
             "answers",
             ConfigFactory.load());
   }
@@ -107,11 +106,10 @@ final class Answers {
       OptionalLong idsDrawnAt) {
     ActorRef<StreamReply.ToAppend> replyTo =
         system.systemActorOf(
-            Behaviors.receiveMessage(
-                reply -> {
-                  system.tell(new Answer(name, reply));
-                  return Behaviors.same();
-                }),
+            Behaviors.receiveMessage(reply -> {
+              system.tell(new Answer(name, reply));
+              return Behaviors.same();
+            }),
             name,
             org.apache.pekko.actor.typed.Props.empty());
     return PendingAppend.of(

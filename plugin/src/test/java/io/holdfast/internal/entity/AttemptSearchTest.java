@@ -155,10 +155,9 @@ class AttemptSearchTest {
             ExpectedVersion.any(),
             ExpectedVersion.noStream(),
             ExpectedVersion.exactly(1))
-        .flatMap(
-            expected ->
-                Stream.of(new Stored("", 0, null), new Stored("", 0, keepsOne))
-                    .flatMap(stored -> new Search(bug, bounds, expected).from(stored).stream()));
+        .flatMap(expected ->
+            Stream.of(new Stored("", 0, null), new Stored("", 0, keepsOne))
+                .flatMap(stored -> new Search(bug, bounds, expected).from(stored).stream()));
   }
 
   private record Stored(String events, int deletedTo, @Nullable StreamProperties properties) {
@@ -580,13 +579,12 @@ class AttemptSearchTest {
       StreamState.Decision decision =
           new EarlierAttempts(state, EVENTS, expected, message.earlier())
               .find()
-              .filter(
-                  found ->
-                      bug != Bug.NOTICES
-                          && bug
-                              != (found instanceof StreamState.Untraceable
-                                  ? Bug.DELETED_EVENTS_COUNT_AS_ABSENT
-                                  : Bug.ONLY_KEPT_EVENTS_ARE_FOUND))
+              .filter(found ->
+                  bug != Bug.NOTICES
+                      && bug
+                          != (found instanceof StreamState.Untraceable
+                              ? Bug.DELETED_EVENTS_COUNT_AS_ABSENT
+                              : Bug.ONLY_KEPT_EVENTS_ARE_FOUND))
               .orElseGet(() -> state.decide(EVENTS, expected, isFresh, ConflictSearch.Result.NONE));
       if (decision instanceof StreamState.Append) {
         return new Write(known.with(OURS), message.attempt(), Answer.STORED);

@@ -49,11 +49,10 @@ class EventIndexTest {
     if (decision instanceof StreamState.Search needed) {
       ConflictSearch search = needed.stored();
       searches++;
-      search.in(
-          version -> {
-            searched++;
-            return events.get((int) version - 1);
-          });
+      search.in(version -> {
+        searched++;
+        return events.get((int) version - 1);
+      });
       state.addSearched(search);
       decision = state.decide(nothing, expected, true, search.result());
     }

@@ -34,11 +34,10 @@ class EventStoreSettingsTest {
   void refusesWhatNoStreamCouldUse(String key, String value, String must) {
     String path = "holdfast.event-store." + key;
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                EventStoreSettings.of(
-                    ConfigFactory.parseString("%s = \"%s\"".formatted(path, value))
-                        .withFallback(ConfigFactory.load())))
+        .isThrownBy(() ->
+            EventStoreSettings.of(
+                ConfigFactory.parseString("%s = \"%s\"".formatted(path, value))
+                    .withFallback(ConfigFactory.load())))
         .withMessageContainingAll(path, value, "must be " + must);
   }
 }

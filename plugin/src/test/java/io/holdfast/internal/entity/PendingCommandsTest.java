@@ -44,10 +44,8 @@ class PendingCommandsTest {
     assertThat(pending.offer(answers.append("a", 0))).isEmpty();
     assertThat(pending.offer(answers.append("b", 1))).isEmpty();
     assertThat(pending.offer(answers.append("c", 1)))
-        .hasValueSatisfying(
-            reason ->
-                assertThat(reason)
-                    .contains("2 appends", "tenant2.event-store.max-pending-appends"));
+        .hasValueSatisfying(reason ->
+            assertThat(reason).contains("2 appends", "tenant2.event-store.max-pending-appends"));
     pending.poll();
     assertThat(pending.offer(answers.append("d", 1))).isEmpty();
   }
@@ -57,11 +55,9 @@ class PendingCommandsTest {
     PendingCommands pending = new PendingCommands(10, 500, "tenant2.event-store");
     assertThat(pending.offer(answers.append("a", 1))).isEmpty();
     assertThat(pending.offer(answers.append("b", 2)))
-        .hasValueSatisfying(
-            reason ->
-                assertThat(reason)
-                    .contains(
-                        "200 bytes", "400 more", "500", "tenant2.event-store.max-pending-bytes"));
+        .hasValueSatisfying(reason ->
+            assertThat(reason)
+                .contains("200 bytes", "400 more", "500", "tenant2.event-store.max-pending-bytes"));
     assertThat(pending.offer(answers.append("c", 1))).isEmpty();
     assertThat(pending.offer(answers.append("d", 1))).isPresent();
     pending.poll();

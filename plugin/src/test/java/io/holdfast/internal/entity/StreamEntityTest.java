@@ -105,11 +105,10 @@ class StreamEntityTest {
   }
 
   private static Behavior<Object> collecting(BlockingQueue<Object> messages) {
-    return Behaviors.receiveMessage(
-        message -> {
-          messages.add(message);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      messages.add(message);
+      return Behaviors.same();
+    });
   }
 
   private <T> T request(Class<T> type) throws InterruptedException {
@@ -125,11 +124,10 @@ class StreamEntityTest {
     ManualTime time = ManualTime.get(system);
     // The stream may not have begun to wait yet.
     await()
-        .until(
-            () -> {
-              time.timePasses(Duration.ofSeconds(1));
-              return !replies.isEmpty();
-            });
+        .until(() -> {
+          time.timePasses(Duration.ofSeconds(1));
+          return !replies.isEmpty();
+        });
     return reply(type);
   }
 

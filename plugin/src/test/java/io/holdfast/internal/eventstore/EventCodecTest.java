@@ -122,12 +122,11 @@ class EventCodecTest {
     assertThatExceptionOfType(UnreadableEventException.class)
         .isThrownBy(() -> codec().decode("s", stored("Paid", Map.of("amount", "much")), offset))
         .withMessageContaining("event 7 of stream 's' (type 'Paid') cannot be read")
-        .satisfies(
-            failure -> {
-              assertThat(failure.streamId()).isEqualTo("s");
-              assertThat(failure.version()).isEqualTo(7);
-              assertThat(failure.type()).isEqualTo("Paid");
-              assertThat(failure.offset()).contains(offset);
-            });
+        .satisfies(failure -> {
+          assertThat(failure.streamId()).isEqualTo("s");
+          assertThat(failure.version()).isEqualTo(7);
+          assertThat(failure.type()).isEqualTo("Paid");
+          assertThat(failure.offset()).contains(offset);
+        });
   }
 }

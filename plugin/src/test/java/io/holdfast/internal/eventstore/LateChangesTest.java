@@ -91,11 +91,10 @@ class LateChangesTest {
     private StreamReply.ToChange apply(StreamChange change, ExpectedVersion expected) {
       return stream
           .refuseChange(change, expected)
-          .orElseGet(
-              () -> {
-                stream.change(stream.effectOf(change));
-                return stream.info();
-              });
+          .orElseGet(() -> {
+            stream.change(stream.effectOf(change));
+            return stream.info();
+          });
     }
   }
 

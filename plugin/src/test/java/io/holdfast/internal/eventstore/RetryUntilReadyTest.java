@@ -69,10 +69,8 @@ class RetryUntilReadyTest {
 
   @Test
   void endsAtOnceWhereTimeChangesNothing() {
-    assertThatThrownBy(
-            () ->
-                Patience.get(
-                    ask(List.of(notYet(), failedFuture(new IllegalStateException("wrong"))))))
+    assertThatThrownBy(() ->
+            Patience.get(ask(List.of(notYet(), failedFuture(new IllegalStateException("wrong"))))))
         .hasCauseInstanceOf(UnavailableException.class)
         .hasMessageContaining("wrong");
   }

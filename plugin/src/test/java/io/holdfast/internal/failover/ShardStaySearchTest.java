@@ -124,11 +124,10 @@ class ShardStaySearchTest {
     void reportEnds() {
       for (Integer ended : List.copyOf(watched)) {
         if (ended < shard && !unreported.contains(ended) && watched.remove(ended)) {
-          answers.add(
-              () -> {
-                ration.reportedEnd(ended);
-                stay = stay != null && stay.endsWith(ended) ? null : stay;
-              });
+          answers.add(() -> {
+            ration.reportedEnd(ended);
+            stay = stay != null && stay.endsWith(ended) ? null : stay;
+          });
         }
       }
     }

@@ -232,13 +232,11 @@ final class CopiesWorld {
   private Object removeCopies(long to) {
     events
         .headMap(to, true)
-        .forEach(
-            (number, batch) ->
-                page(new CopyPlace(batch.writer(), batch.logPosition()))
-                    .compute(
-                        number,
-                        (same, copy) ->
-                            bug == Bug.A_LATE_COPY_OUTLIVES_ITS_REMOVAL ? null : REMOVED));
+        .forEach((number, batch) ->
+            page(new CopyPlace(batch.writer(), batch.logPosition()))
+                .compute(
+                    number,
+                    (same, copy) -> bug == Bug.A_LATE_COPY_OUTLIVES_ITS_REMOVAL ? null : REMOVED));
     return to;
   }
 
@@ -306,18 +304,16 @@ final class CopiesWorld {
     private void run(int step, boolean recovers) {
       if (step < script.length()) {
         (recovers ? writer.recover(STREAM) : writer.current(STREAM))
-            .thenCompose(
-                stream ->
-                    script.charAt(step) == 'w'
-                        ? write(stream.highestSequenceNr() + 1)
-                        : writer.deleteTo(STREAM, Long.MAX_VALUE))
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null && !(Stages.unwrap(failure) instanceof StorageException)) {
-                    violation = "the model has failed: " + failure;
-                  }
-                  run(step + 1, failure != null);
-                });
+            .thenCompose(stream ->
+                script.charAt(step) == 'w'
+                    ? write(stream.highestSequenceNr() + 1)
+                    : writer.deleteTo(STREAM, Long.MAX_VALUE))
+            .whenComplete((done, failure) -> {
+              if (failure != null && !(Stages.unwrap(failure) instanceof StorageException)) {
+                violation = "the model has failed: " + failure;
+              }
+              run(step + 1, failure != null);
+            });
       }
     }
 
@@ -363,11 +359,10 @@ final class CopiesWorld {
             bug == Bug.COPIES_ARE_REMOVED_AFTER_THE_DELETION
                 ? completedFuture(null)
                 : later("removal of copies", () -> removeCopies((long) a[1]))
-                    .exceptionallyCompose(
-                        failure ->
-                            bug == Bug.A_FAILED_REMOVAL_IS_IGNORED
-                                ? completedFuture(0)
-                                : CompletableFuture.failedFuture(failure))
+                    .exceptionallyCompose(failure ->
+                        bug == Bug.A_FAILED_REMOVAL_IS_IGNORED
+                            ? completedFuture(0)
+                            : CompletableFuture.failedFuture(failure))
                     .thenApply(done -> null);
         default -> {
           Object result = now(method, a);

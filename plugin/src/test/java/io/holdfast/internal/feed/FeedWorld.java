@@ -222,13 +222,10 @@ final class FeedWorld {
   /** A writer dies, and so does the node that has begun to claim its streams. */
   private void crashWithClaimer() {
     writers.get(0).crash();
-    keyspace.streams.forEach(
-        (id, row) ->
-            row.owners()
-                .forEach(
-                    owner ->
-                        tolerate(
-                            janitor.storage.revoke(owner.writer(), Map.of(id, owner.epoch())))));
+    keyspace.streams.forEach((id, row) ->
+        row.owners()
+            .forEach(owner ->
+                tolerate(janitor.storage.revoke(owner.writer(), Map.of(id, owner.epoch())))));
   }
 
   private void closeLog(UUID writer) {
@@ -320,14 +317,13 @@ final class FeedWorld {
 
   /** Accepts only failures that faults explain. */
   void tolerate(CompletionStage<?> work) {
-    work.whenComplete(
-        (done, failure) -> {
-          if (failure != null
-              && (!(Stages.unwrap(failure) instanceof StorageException)
-                  || DamageException.in(failure).isPresent())) {
-            violate("unexpected: " + Stages.unwrap(failure));
-          }
-        });
+    work.whenComplete((done, failure) -> {
+      if (failure != null
+          && (!(Stages.unwrap(failure) instanceof StorageException)
+              || DamageException.in(failure).isPresent())) {
+        violate("unexpected: " + Stages.unwrap(failure));
+      }
+    });
   }
 
   void violate(String text) {
@@ -368,12 +364,11 @@ final class FeedWorld {
     @Override
     public CompletionStage<Void> insertPointers(List<BatchPointer> pointers) {
       List<BatchPointer> stored = new ArrayList<>(pointers);
-      stored.removeIf(
-          pointer ->
-              switch (pointer.kind()) {
-                case ADOPTING -> bug == Bug.ADOPTIONS_GET_NO_POINTER;
-                case VOID -> bug == Bug.VOID_ENTRIES_GET_NO_POINTER;
-              });
+      stored.removeIf(pointer ->
+          switch (pointer.kind()) {
+            case ADOPTING -> bug == Bug.ADOPTIONS_GET_NO_POINTER;
+            case VOID -> bug == Bug.VOID_ENTRIES_GET_NO_POINTER;
+          });
       return super.insertPointers(stored);
     }
 

@@ -62,10 +62,9 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
     return Optional.ofNullable(rows(id).lastEntry())
         .map(Map.Entry::getValue)
         .filter(last -> requireNonNull(streams.get(id)).hasEpoch(last.entry().epoch()))
-        .filter(
-            last ->
-                inbox(last.writer()).stream()
-                    .anyMatch(one -> one.streams().getOrDefault(id, 0L) >= last.entry().epoch()));
+        .filter(last ->
+            inbox(last.writer()).stream()
+                .anyMatch(one -> one.streams().getOrDefault(id, 0L) >= last.entry().epoch()));
   }
 
   private List<Revocation> inbox(UUID writer) {
@@ -176,10 +175,8 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   public CompletionStage<Optional<StoredBatch>> readWholeTail(
       String id, Tail tail, long deletedTo) {
     return readBatch(id, tail.sequenceNr())
-        .thenApply(
-            found ->
-                found.filter(
-                    batch -> batch.entry().firstSequenceNr() == tail.batchFirstSequenceNr()));
+        .thenApply(found ->
+            found.filter(batch -> batch.entry().firstSequenceNr() == tail.batchFirstSequenceNr()));
   }
 
   @Override
@@ -214,9 +211,8 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   public CompletionStage<Void> insertRevocation(UUID owner, Map<String, Long> lost) {
     // One stream in each, because the order of an immutable map differs between runs.
     new TreeMap<>(lost)
-        .forEach(
-            (id, epoch) ->
-                inbox(owner).add(new Revocation(new UUID(1, ++lastRevocation), Map.of(id, epoch))));
+        .forEach((id, epoch) ->
+            inbox(owner).add(new Revocation(new UUID(1, ++lastRevocation), Map.of(id, epoch))));
     if (lost.isEmpty()) {
       inbox(owner).add(new Revocation(new UUID(1, ++lastRevocation), lost));
     }

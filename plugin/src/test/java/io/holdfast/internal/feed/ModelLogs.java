@@ -275,11 +275,10 @@ abstract class ModelLogs implements LogStorage, LogQueries {
   public CompletionStage<List<BatchPointer>> readPointers(UUID writer, long from, long to) {
     return completedFuture(
         pointers.stream()
-            .filter(
-                pointer ->
-                    pointer.writer().equals(writer)
-                        && pointer.logPosition() >= from
-                        && pointer.logPosition() < to)
+            .filter(pointer ->
+                pointer.writer().equals(writer)
+                    && pointer.logPosition() >= from
+                    && pointer.logPosition() < to)
             .toList());
   }
 

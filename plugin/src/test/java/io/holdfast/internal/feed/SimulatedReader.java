@@ -147,11 +147,10 @@ final class SimulatedReader {
               .thenCompose(begin -> end().thenApply(end -> new FeedRange(STORE, begin, end)))
               .thenCompose(this::readStreams)
               .thenAccept(range -> new Run(range, owed).cursor.start())
-              .exceptionally(
-                  failure -> {
-                    failed(Stages.unwrap(failure));
-                    return null;
-                  });
+              .exceptionally(failure -> {
+                failed(Stages.unwrap(failure));
+                return null;
+              });
         });
   }
 
@@ -171,30 +170,26 @@ final class SimulatedReader {
     StartingPoint start =
         new StartingPoint(process.storage, process.storage, process.clocks, SECOND);
     return present()
-        .thenCompose(
-            now ->
-                world.bug == Bug.A_START_PASSES_OPEN_ROWS
-                    ? completedFuture(now.logPositions())
-                    : start.find(now, node.shared().verdicts()))
-        .thenApply(
-            now -> {
-              now.awaited()
-                  .forEach(
-                      entry ->
-                          skippedTo.merge(
-                              world.keyspace.writers.get((int) entry.writer() - 1).id(),
-                              entry.position(),
-                              Math::min));
-              if (!offset.isStreamsFirst()) {
-                delivered.replaceAll(
-                    (id, none) ->
-                        world.keyspace.rows(id).isEmpty() ? 0L : world.keyspace.rows(id).lastKey());
-              }
-              handOut(
-                  FeedPosition.of(
-                      offset.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now));
-              return offset.logPositions().orElseThrow();
-            });
+        .thenCompose(now ->
+            world.bug == Bug.A_START_PASSES_OPEN_ROWS
+                ? completedFuture(now.logPositions())
+                : start.find(now, node.shared().verdicts()))
+        .thenApply(now -> {
+          now.awaited()
+              .forEach(entry ->
+                  skippedTo.merge(
+                      world.keyspace.writers.get((int) entry.writer() - 1).id(),
+                      entry.position(),
+                      Math::min));
+          if (!offset.isStreamsFirst()) {
+            delivered.replaceAll((id, none) ->
+                world.keyspace.rows(id).isEmpty() ? 0L : world.keyspace.rows(id).lastKey());
+          }
+          handOut(
+              FeedPosition.of(
+                  offset.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now));
+          return offset.logPositions().orElseThrow();
+        });
   }
 
   /** Returns the range that is left for the logs. */

@@ -77,17 +77,16 @@ final class SimulatedScan {
   private CompletionStage<Void> read(StreamReads reads, String id) {
     return scan(id)
         .thenCompose(stream -> reads.find(List.of(stream), (cause, interval) -> {}))
-        .thenAccept(
-            found -> {
-              if (world.bug == Bug.A_REBUILD_REWINDS_TO_A_REVOKED_BATCH) {
-                world.keyspace.revokedTail(id).ifPresent(rewindsTo::add);
-              }
-              List<FeedRow> read = new ArrayList<>();
-              List<WantedRow> unread = new ArrayList<>();
-              found.forEach(stream -> reads.add(stream, read, unread));
-              read.forEach(event -> deliver(id, event.row().sequenceNr(), event.offset()));
-              unread.forEach(row -> row.entries().forEach(part -> deliver(row, part)));
-            });
+        .thenAccept(found -> {
+          if (world.bug == Bug.A_REBUILD_REWINDS_TO_A_REVOKED_BATCH) {
+            world.keyspace.revokedTail(id).ifPresent(rewindsTo::add);
+          }
+          List<FeedRow> read = new ArrayList<>();
+          List<WantedRow> unread = new ArrayList<>();
+          found.forEach(stream -> reads.add(stream, read, unread));
+          read.forEach(event -> deliver(id, event.row().sequenceNr(), event.offset()));
+          unread.forEach(row -> row.entries().forEach(part -> deliver(row, part)));
+        });
   }
 
   /** A group finds the settled events of a stream, or nothing if Cassandra refuses it. */

@@ -51,11 +51,10 @@ final class SimulatedWriter {
             world.tolerate(
                 writer
                     .recover(id)
-                    .thenCompose(
-                        stream ->
-                            world.random.nextInt(25) == 0
-                                ? writer.deleteTo(id, Long.MAX_VALUE)
-                                : append(id, stream.highestSequenceNr()))
+                    .thenCompose(stream ->
+                        world.random.nextInt(25) == 0
+                            ? writer.deleteTo(id, Long.MAX_VALUE)
+                            : append(id, stream.highestSequenceNr()))
                     .whenComplete((done, failure) -> busy.remove(id)));
           }
         });

@@ -16,11 +16,10 @@ class CachedStreamTest {
   private final List<String> started = new ArrayList<>();
 
   private CompletableFuture<String> enqueue(String name, CompletableFuture<String> operation) {
-    return stream.enqueue(
-        () -> {
-          started.add(name);
-          return operation;
-        });
+    return stream.enqueue(() -> {
+      started.add(name);
+      return operation;
+    });
   }
 
   @Test
@@ -53,10 +52,9 @@ class CachedStreamTest {
   @Test
   void goesOnAfterAnOperationThatThrew() {
     CompletableFuture<String> thrown =
-        stream.enqueue(
-            () -> {
-              throw new IllegalStateException("planned");
-            });
+        stream.enqueue(() -> {
+          throw new IllegalStateException("planned");
+        });
     assertThat(thrown).isCompletedExceptionally();
     assertThat(enqueue("second", CompletableFuture.completedFuture("2"))).isCompletedWithValue("2");
   }

@@ -338,14 +338,13 @@ final class ModelActor {
                   .createIfNew(stream)
                   .thenApply(won -> stream.endWrite(won, StreamContent.EMPTY).recovered());
             })
-        .exceptionallyCompose(
-            failure -> {
-              if (!(Stages.unwrap(failure) instanceof StreamTakenException)) {
-                return failedFuture(failure);
-              }
-              view.repeatsRow = !ending.isSealed();
-              return former.recover(World.STREAM);
-            });
+        .exceptionallyCompose(failure -> {
+          if (!(Stages.unwrap(failure) instanceof StreamTakenException)) {
+            return failedFuture(failure);
+          }
+          view.repeatsRow = !ending.isSealed();
+          return former.recover(World.STREAM);
+        });
   }
 
   /** Uses up the activation if the read has to recover the stream. */
@@ -381,14 +380,13 @@ final class ModelActor {
     view.beginning = true;
     CompletionStage<T> stage = operation.get();
     view.beginning = false;
-    stage.whenComplete(
-        (result, failure) -> {
-          try {
-            end.accept(result, failure);
-          } catch (RuntimeException e) {
-            world.violate("the model itself fails: " + e);
-          }
-        });
+    stage.whenComplete((result, failure) -> {
+      try {
+        end.accept(result, failure);
+      } catch (RuntimeException e) {
+        world.violate("the model itself fails: " + e);
+      }
+    });
   }
 
   private void activate(Writer<String> recovering, RecoveredStream recovered) {

@@ -101,11 +101,10 @@ final class ModelCloser {
             List.of(new RegisteredWriter(1, writer, Instant.EPOCH, OptionalLong.empty())),
             () -> later("sweeps").thenCompose(now -> sweep(writer)),
             adoption(writer))
-        .exceptionally(
-            failure -> {
-              world.violate("the closing fails: " + failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          world.violate("the closing fails: " + failure);
+          return null;
+        });
   }
 
   private CompletionStage<Void> sweep(UUID writer) {

@@ -193,15 +193,14 @@ final class ModelEvents {
         return known;
       }
       StringBuilder state = new StringBuilder();
-      rows.forEach(
-          (key, cells) -> {
-            state.append(key).append(':');
-            describe(state, cells.header);
-            if (!Objects.equals(cells.content, cells.header)) {
-              state.append('/');
-              describe(state, cells.content);
-            }
-          });
+      rows.forEach((key, cells) -> {
+        state.append(key).append(':');
+        describe(state, cells.header);
+        if (!Objects.equals(cells.content, cells.header)) {
+          state.append('/');
+          describe(state, cells.content);
+        }
+      });
       clearings.stream().map(Clearing::shortened).sorted().forEach(state::append);
       known = state.toString();
       described = known;
@@ -332,12 +331,11 @@ final class ModelEvents {
               .toList();
       for (int replica : new int[] {pair.first, pair.second}) {
         cleared.forEach(replicas.get(replica)::clear);
-        merged.forEach(
-            (key, cells) -> {
-              if (slice.has(key)) {
-                replicas.get(replica).put(key, part.of(cells));
-              }
-            });
+        merged.forEach((key, cells) -> {
+          if (slice.has(key)) {
+            replicas.get(replica).put(key, part.of(cells));
+          }
+        });
       }
     }
   }
@@ -346,12 +344,11 @@ final class ModelEvents {
   List<Row> read(Pair pair, Slice slice, boolean wholeOnly) {
     List<Row> found = new ArrayList<>();
     merged(pair)
-        .forEach(
-            (key, cells) -> {
-              if (slice.has(key) && cells.header != null && (!wholeOnly || cells.isWhole())) {
-                found.add(cells.header);
-              }
-            });
+        .forEach((key, cells) -> {
+          if (slice.has(key) && cells.header != null && (!wholeOnly || cells.isWhole())) {
+            found.add(cells.header);
+          }
+        });
     return found;
   }
 

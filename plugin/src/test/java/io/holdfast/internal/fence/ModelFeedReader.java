@@ -64,14 +64,13 @@ final class ModelFeedReader {
 
     String describe() {
       StringBuilder state = new StringBuilder("|F").append(delivered);
-      positions.forEach(
-          (writer, position) ->
-              state
-                  .append(writer.getMostSignificantBits())
-                  .append('.')
-                  .append(writer.getLeastSignificantBits())
-                  .append('@')
-                  .append(position));
+      positions.forEach((writer, position) ->
+          state
+              .append(writer.getMostSignificantBits())
+              .append('.')
+              .append(writer.getLeastSignificantBits())
+              .append('@')
+              .append(position));
       return state.toString();
     }
   }
@@ -311,19 +310,18 @@ final class ModelFeedReader {
         return null;
       }
       MergedLogs merged = new MergedLogs(isFinished);
-      logs.forEach(
-          (id, log) -> {
-            long needed = reader.position(id);
-            if (isFinished.test(id)) {
-              return;
-            }
-            if (needed < log.begin && fault != Fault.DELETED_ROWS_SKIPPED) {
-              throw new Violation("a reader needs row " + needed + " of W" + id + ", deleted");
-            }
-            long position = Math.max(needed, log.begin);
-            merged.add(id, position);
-            merged.read(id, log.rows.subList((int) (position - log.begin), log.rows.size()));
-          });
+      logs.forEach((id, log) -> {
+        long needed = reader.position(id);
+        if (isFinished.test(id)) {
+          return;
+        }
+        if (needed < log.begin && fault != Fault.DELETED_ROWS_SKIPPED) {
+          throw new Violation("a reader needs row " + needed + " of W" + id + ", deleted");
+        }
+        long position = Math.max(needed, log.begin);
+        merged.add(id, position);
+        merged.read(id, log.rows.subList((int) (position - log.begin), log.rows.size()));
+      });
       Optional<MergedLogs.Taken> taken = merged.take(writer);
       if (taken.isPresent()) {
         return taken.get();

@@ -83,11 +83,9 @@ final class ModelNewcomer {
       if (rows.stream()
           .filter(row -> row.position() >= settledTo)
           .flatMap(row -> row.entries().stream())
-          .anyMatch(
-              entry ->
-                  ModelFeedReader.verdictNow(
-                          resolver.decide(writer, entry), /* mayMeetDamage= */ true)
-                      == EntryResolver.Verdict.MISSING)) {
+          .anyMatch(entry ->
+              ModelFeedReader.verdictNow(resolver.decide(writer, entry), /* mayMeetDamage= */ true)
+                  == EntryResolver.Verdict.MISSING)) {
         return true;
       }
     }
@@ -142,12 +140,11 @@ final class ModelNewcomer {
 
   void describe(StringBuilder text) {
     text.append("|N").append(state).append(delivered).append(answers);
-    positions.forEach(
-        (writer, position) ->
-            text.append(writer.getMostSignificantBits())
-                .append('.')
-                .append(writer.getLeastSignificantBits())
-                .append('@')
-                .append(position));
+    positions.forEach((writer, position) ->
+        text.append(writer.getMostSignificantBits())
+            .append('.')
+            .append(writer.getLeastSignificantBits())
+            .append('@')
+            .append(position));
   }
 }

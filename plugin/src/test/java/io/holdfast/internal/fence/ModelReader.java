@@ -65,11 +65,10 @@ final class ModelReader {
                 .thenCompose(
                     found -> readRows(found.settled(), () -> completedFuture(found.rows())));
     view.beginning = false;
-    read.whenComplete(
-        (result, failure) -> {
-          reading = false;
-          answers.clear();
-        });
+    read.whenComplete((result, failure) -> {
+      reading = false;
+      answers.clear();
+    });
   }
 
   private CompletionStage<Void> readRows(
@@ -184,11 +183,10 @@ final class ModelReader {
   private CompletionStage<List<Revocation>> readRevocations(UUID owner) {
     if (fault == Fault.READER_CHECKS_INBOX_LAST) {
       return view.readOwnership(World.STREAM)
-          .thenApply(
-              row -> {
-                first = row.orElseThrow();
-                return List.of();
-              });
+          .thenApply(row -> {
+            first = row.orElseThrow();
+            return List.of();
+          });
     }
     return fault == Fault.READER_WITHOUT_CHECK || fault == Fault.READER_WITHOUT_REVOCATIONS
         ? completedFuture(List.of())
@@ -203,20 +201,18 @@ final class ModelReader {
     if (fault == Fault.READER_CHECKS_INBOX_LAST && before != null) {
       UUID owner = before.owner();
       return view.readRevocations(owner)
-          .thenApply(
-              inbox ->
-                  inbox.stream().anyMatch(r -> r.covers(World.STREAM, before.epoch()))
-                      ? Optional.empty()
-                      : Optional.of(before));
+          .thenApply(inbox ->
+              inbox.stream().anyMatch(r -> r.covers(World.STREAM, before.epoch()))
+                  ? Optional.empty()
+                  : Optional.of(before));
     }
     return view.readOwnership(World.STREAM)
-        .thenApply(
-            row -> {
-              if (fault == Fault.READER_WITHOUT_CHECK) {
-                first = row.orElse(null);
-              }
-              return row;
-            });
+        .thenApply(row -> {
+          if (fault == Fault.READER_WITHOUT_CHECK) {
+            first = row.orElse(null);
+          }
+          return row;
+        });
   }
 
   void describe(StringBuilder state) {

@@ -651,17 +651,16 @@ final class ModelStorage {
     Insert later() {
       return new Insert(
           batch.stream()
-              .map(
-                  row ->
-                      new Row(
-                          row.sequenceNr(),
-                          row.epoch() + 100,
-                          row.event(),
-                          row.batchFirst(),
-                          row.batchLast(),
-                          row.writer(),
-                          row.logPosition(),
-                          row.transaction()))
+              .map(row ->
+                  new Row(
+                      row.sequenceNr(),
+                      row.epoch() + 100,
+                      row.event(),
+                      row.batchFirst(),
+                      row.batchLast(),
+                      row.writer(),
+                      row.logPosition(),
+                      row.transaction()))
               .toList());
     }
 
@@ -1154,12 +1153,11 @@ final class ModelStorage {
     StreamOwnership now = ownership();
     state.append(now == null ? "new" : shortened(now)).append('|');
     events.describe(state, marks());
-    logs.forEach(
-        (writer, log) -> {
-          state.append(shortened(writer)).append('[');
-          log.values().forEach(row -> state.append(shortened(row)).append(' '));
-          state.append(']');
-        });
+    logs.forEach((writer, log) -> {
+      state.append(shortened(writer)).append('[');
+      log.values().forEach(row -> state.append(shortened(row)).append(' '));
+      state.append(']');
+    });
     listed.forEach(writer -> state.append(shortened(writer)).append('!'));
     seals.forEach((writer, seal) -> state.append(shortened(writer)).append(shortened(seal)));
     if (imports) {
@@ -1175,9 +1173,8 @@ final class ModelStorage {
           (writer, begin) -> state.append(shortened(writer)).append('^').append(begin));
       state.append(unlogged).append(deletedEntries);
     }
-    decisions.forEach(
-        (transaction, decision) ->
-            state.append(shortened(transaction)).append(decision == Decision.COMMIT ? '+' : '-'));
+    decisions.forEach((transaction, decision) ->
+        state.append(shortened(transaction)).append(decision == Decision.COMMIT ? '+' : '-'));
     appendSorted(state, requests.stream().map(request -> request.writer + request.state()));
     appendSorted(state, orphans.stream().map(orphan -> orphan.label));
     state.append(duplicate == null ? "" : duplicate.label);
@@ -1400,11 +1397,10 @@ final class ModelStorage {
       }
       String after = claimFrom >= 0 && !beginning ? " after " + last.split(" ", 2)[0] : "";
       return read(OWNER + after, new Look())
-          .thenApply(
-              found -> {
-                row = found;
-                return knownHere(found);
-              });
+          .thenApply(found -> {
+            row = found;
+            return knownHere(found);
+          });
     }
 
     /** To an earlier build a row with births only is none. */
@@ -1538,11 +1534,10 @@ final class ModelStorage {
       Revoke late = revocationToCome;
       return late == null
           ? taken
-          : taken.thenCompose(
-              update ->
-                  update.wasApplied()
-                      ? write("late revocation of e" + expectedEpoch, late).thenApply(any -> update)
-                      : completedFuture(update));
+          : taken.thenCompose(update ->
+              update.wasApplied()
+                  ? write("late revocation of e" + expectedEpoch, late).thenApply(any -> update)
+                  : completedFuture(update));
     }
 
     @Override
@@ -1642,13 +1637,10 @@ final class ModelStorage {
       }
       if (pages && first < tail.sequenceNr()) {
         return readBatch(tail, first, first)
-            .thenCompose(
-                one ->
-                    readBatch(tail, first + 1, tail.sequenceNr())
-                        .thenApply(
-                            other ->
-                                java.util.stream.Stream.concat(one.stream(), other.stream())
-                                    .toList()))
+            .thenCompose(one ->
+                readBatch(tail, first + 1, tail.sequenceNr())
+                    .thenApply(other ->
+                        java.util.stream.Stream.concat(one.stream(), other.stream()).toList()))
             .thenApply(rows -> whole(rows, tail.sequenceNr() - first + 1));
       }
       return readBatch(tail, first, tail.sequenceNr())
@@ -1952,12 +1944,11 @@ final class ModelStorage {
 
     private CompletionStage<Void> withoutConfirmation(CompletionStage<Void> stored) {
       CompletableFuture<Void> answer = new CompletableFuture<>();
-      stored.whenComplete(
-          (done, failure) -> {
-            skipsConfirmation = true;
-            Stages.complete(answer, null, failure);
-            skipsConfirmation = false;
-          });
+      stored.whenComplete((done, failure) -> {
+        skipsConfirmation = true;
+        Stages.complete(answer, null, failure);
+        skipsConfirmation = false;
+      });
       return answer;
     }
 
@@ -2080,12 +2071,11 @@ final class ModelStorage {
     private CompletionStage<Void> insertWithBirth(String label, Insert insert, Bid birth) {
       return write(label + ", announced", new AnnounceWithEvents(new Announce(birth), insert))
           .thenCompose(stored -> readOwnership(World.STREAM))
-          .thenAccept(
-              found -> {
-                if (!found.equals(Optional.of(StreamOwnership.createdBy(birth.owner())))) {
-                  throw new StorageException("not alone", Effect.UNKNOWN);
-                }
-              });
+          .thenAccept(found -> {
+            if (!found.equals(Optional.of(StreamOwnership.createdBy(birth.owner())))) {
+              throw new StorageException("not alone", Effect.UNKNOWN);
+            }
+          });
     }
 
     private static Row row(

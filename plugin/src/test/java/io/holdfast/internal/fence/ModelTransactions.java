@@ -123,13 +123,12 @@ final class ModelTransactions {
   }
 
   void describe(StringBuilder state) {
-    prepared.forEach(
-        (transaction, part) -> {
-          boolean open = world.storage.decision(transaction) == null;
-          if (open || !part.told.isDone()) {
-            state.append("|T").append(part.version).append(part.events).append(part.told.isDone());
-          }
-        });
+    prepared.forEach((transaction, part) -> {
+      boolean open = world.storage.decision(transaction) == null;
+      if (open || !part.told.isDone()) {
+        state.append("|T").append(part.version).append(part.events).append(part.told.isDone());
+      }
+    });
     state.append(unanswered);
   }
 }

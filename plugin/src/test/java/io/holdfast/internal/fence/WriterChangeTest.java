@@ -137,11 +137,9 @@ class WriterChangeTest {
     writer.recover("s").toCompletableFuture().join();
     reads = false;
     assertThat(List.of(writer.deleteTo("s", 1), writer.change("s", 1, Optional.empty())))
-        .allSatisfy(
-            change ->
-                assertThatThrownBy(() -> change.toCompletableFuture().join())
-                    .satisfies(
-                        failure -> assertThat(StorageException.hasNoEffect(failure)).isTrue()));
+        .allSatisfy(change ->
+            assertThatThrownBy(() -> change.toCompletableFuture().join())
+                .satisfies(failure -> assertThat(StorageException.hasNoEffect(failure)).isTrue()));
   }
 
   /** Otherwise, the actor's next write would be stored without the one that failed. */

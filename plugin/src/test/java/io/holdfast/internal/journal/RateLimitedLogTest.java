@@ -65,11 +65,10 @@ class RateLimitedLogTest {
     storm(1);
     assertThat(lines.list.get(0).getKeyValuePairs())
         .singleElement()
-        .satisfies(
-            pair -> {
-              assertThat(pair.key).isEqualTo("persistenceId");
-              assertThat(pair.value).isEqualTo("s1");
-            });
+        .satisfies(pair -> {
+          assertThat(pair.key).isEqualTo("persistenceId");
+          assertThat(pair.value).isEqualTo("s1");
+        });
     assertThat(lines.list.get(0).getLevel()).isEqualTo(ch.qos.logback.classic.Level.WARN);
   }
 

@@ -271,17 +271,16 @@ final class LockWorld {
 
   private <T> CompletionStage<T> request(Supplier<T> effect) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    inFlight.add(
-        () -> {
-          try {
-            T result = effect.get();
-            seenByNode.add(String.valueOf(result));
-            answer.complete(result);
-          } catch (StorageException e) {
-            seenByNode.add(e.getMessage());
-            answer.completeExceptionally(e);
-          }
-        });
+    inFlight.add(() -> {
+      try {
+        T result = effect.get();
+        seenByNode.add(String.valueOf(result));
+        answer.complete(result);
+      } catch (StorageException e) {
+        seenByNode.add(e.getMessage());
+        answer.completeExceptionally(e);
+      }
+    });
     return answer;
   }
 
@@ -353,13 +352,12 @@ final class LockWorld {
           bug == Bug.READS_SETTINGS_BEFORE_THE_LOCK
               ? readSettings().thenCompose(read -> readLock())
               : readLock().thenCompose(lock -> readSettings().thenApply(read -> lock));
-      found.thenAccept(
-          lock -> {
-            if (lock.refusalOfStart("shop", version, null).isEmpty()) {
-              NodeAdmission node = new NodeAdmission(this, "shop", version, lock, reason -> {});
-              write(node).thenCompose(first -> write(node));
-            }
-          });
+      found.thenAccept(lock -> {
+        if (lock.refusalOfStart("shop", version, null).isEmpty()) {
+          NodeAdmission node = new NodeAdmission(this, "shop", version, lock, reason -> {});
+          write(node).thenCompose(first -> write(node));
+        }
+      });
     }
 
     private CompletionStage<Integer> readSettings() {
@@ -374,40 +372,37 @@ final class LockWorld {
             case CONDITIONAL -> node.guard(this::store);
             case BID -> node.guardBid(this::store);
           };
-      return wasAllowed.handle(
-          (allowed, failure) -> {
-            if (failure == null) {
-              acknowledged++;
-              if (!allowed) {
-                violations.add("a write of a node that is shut out was acknowledged");
-              }
-            }
-            return null;
-          });
+      return wasAllowed.handle((allowed, failure) -> {
+        if (failure == null) {
+          acknowledged++;
+          if (!allowed) {
+            violations.add("a write of a node that is shut out was acknowledged");
+          }
+        }
+        return null;
+      });
     }
 
     /** Returns whether the node was entitled to this write. */
     private CompletionStage<Boolean> store() {
-      return request(
-          () -> {
-            if (!hasTables) {
-              throw new StorageException("no such table", Effect.NONE);
-            }
-            return !isExclusive && seenSettings == settings && version >= schemaVersion;
-          });
+      return request(() -> {
+        if (!hasTables) {
+          throw new StorageException("no such table", Effect.NONE);
+        }
+        return !isExclusive && seenSettings == settings && version >= schemaVersion;
+      });
     }
 
     private CompletionStage<Boolean> passFence(boolean allowed) {
-      return request(
-          () -> {
-            if (!hasTables) {
-              throw new StorageException("no such table", Effect.UNKNOWN);
-            } else if (notices.contains(writer)) {
-              writer = newId();
-              throw new StorageException("notice", Effect.UNKNOWN);
-            }
-            return allowed;
-          });
+      return request(() -> {
+        if (!hasTables) {
+          throw new StorageException("no such table", Effect.UNKNOWN);
+        } else if (notices.contains(writer)) {
+          writer = newId();
+          throw new StorageException("notice", Effect.UNKNOWN);
+        }
+        return allowed;
+      });
     }
 
     @Override
@@ -418,15 +413,14 @@ final class LockWorld {
     @Override
     public CompletionStage<Void> register(UUID registering) {
       CompletionStage<Void> stored =
-          request(
-              () -> {
-                if (mayFail && choose("fail", 2) == 1) {
-                  mayFail = false;
-                  throw new StorageException("timeout", Effect.UNKNOWN);
-                }
-                registrations.add(new Registration(registering, version));
-                return null;
-              });
+          request(() -> {
+            if (mayFail && choose("fail", 2) == 1) {
+              mayFail = false;
+              throw new StorageException("timeout", Effect.UNKNOWN);
+            }
+            registrations.add(new Registration(registering, version));
+            return null;
+          });
       return bug == Bug.REGISTERS_AFTER_READING_THE_LOCK ? completedFuture(null) : stored;
     }
 

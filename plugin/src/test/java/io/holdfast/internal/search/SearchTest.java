@@ -34,11 +34,10 @@ class SearchTest {
     private void awaitAnswer(AtomicInteger count) {
       request = new CompletableFuture<>();
       var unused =
-          request.thenRun(
-              () -> {
-                answered = count.incrementAndGet();
-                awaitAnswer(count);
-              });
+          request.thenRun(() -> {
+            answered = count.incrementAndGet();
+            awaitAnswer(count);
+          });
     }
 
     final List<Integer> values() {

@@ -117,14 +117,13 @@ class ErasureLogTest {
         pending.add(() -> answer.completeExceptionally(timeout));
       }
       if (!isLost) {
-        pending.add(
-            () -> {
-              T result = effect.get();
-              while (cursor < number("last")) {
-                value(Long.toString(++cursor)).ifPresent(followed::add);
-              }
-              answer.complete(result);
-            });
+        pending.add(() -> {
+          T result = effect.get();
+          while (cursor < number("last")) {
+            value(Long.toString(++cursor)).ifPresent(followed::add);
+          }
+          answer.complete(result);
+        });
       }
       return answer;
     }
@@ -155,21 +154,19 @@ class ErasureLogTest {
     /** The release trusts a subject's number, or else tries one number after the other. */
     CompletionStage<Long> logAsReleased(String subject) {
       return request(() -> number("of:" + subject))
-          .thenCompose(
-              known ->
-                  known > 0
-                      ? completedFuture(known)
-                      : request(() -> number("last")).thenCompose(last -> take(last + 1, subject)))
+          .thenCompose(known ->
+              known > 0
+                  ? completedFuture(known)
+                  : request(() -> number("last")).thenCompose(last -> take(last + 1, subject)))
           .thenCompose(number -> request(() -> raiseLast(number)));
     }
 
     private CompletionStage<Long> take(long number, String subject) {
       return create(row(Long.toString(number), subject))
-          .thenCompose(
-              stored ->
-                  stored.encrypted().utf8String().equals(subject)
-                      ? request(() -> set("of:" + subject, number))
-                      : take(number + 1, subject));
+          .thenCompose(stored ->
+              stored.encrypted().utf8String().equals(subject)
+                  ? request(() -> set("of:" + subject, number))
+                  : take(number + 1, subject));
     }
 
     @Override

@@ -82,14 +82,13 @@ class HandledMessageSerializerTest {
   void writesAndReadsTheSameBytesForEver() {
     Serialization serialization = SerializationExtension.get(system);
     messages()
-        .forEach(
-            (written, message) -> {
-              String manifest =
-                  Serializers.manifestFor(serialization.findSerializerFor(message), message);
-              byte[] bytes = serialization.serialize(message).get();
-              assertThat(manifest + " " + HexFormat.of().formatHex(bytes)).isEqualTo(written);
-              assertThat(serialization.deserialize(bytes, IDENTIFIER, manifest).get())
-                  .isEqualTo(message);
-            });
+        .forEach((written, message) -> {
+          String manifest =
+              Serializers.manifestFor(serialization.findSerializerFor(message), message);
+          byte[] bytes = serialization.serialize(message).get();
+          assertThat(manifest + " " + HexFormat.of().formatHex(bytes)).isEqualTo(written);
+          assertThat(serialization.deserialize(bytes, IDENTIFIER, manifest).get())
+              .isEqualTo(message);
+        });
   }
 }

@@ -130,10 +130,9 @@ public final class NodeProcess implements AutoCloseable {
   CompletableFuture<String> onExit() {
     return process
         .onExit()
-        .thenApply(
-            ended ->
-                "%s; its log is %s"
-                    .formatted(ExitStatus.describe(ended.exitValue()), DemoLog.of(name)));
+        .thenApply(ended ->
+            "%s; its log is %s"
+                .formatted(ExitStatus.describe(ended.exitValue()), DemoLog.of(name)));
   }
 
   /** Asks the node to leave the cluster and to end. */

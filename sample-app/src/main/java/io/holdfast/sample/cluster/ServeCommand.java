@@ -63,11 +63,10 @@ public final class ServeCommand implements Callable<Integer> {
       CompletableFuture<Void> unused =
           cassandra
               .onDeath()
-              .thenAcceptAsync(
-                  how -> {
-                    report("Cassandra   has ended: %s. The nodes are stopped.", how);
-                    stop(cluster);
-                  });
+              .thenAcceptAsync(how -> {
+                report("Cassandra   has ended: %s. The nodes are stopped.", how);
+                stop(cluster);
+              });
       announce(cluster, cassandra).join();
       console.line("All nodes have ended.");
       return ENDED;

@@ -65,15 +65,14 @@ public final class CassandraAccess implements AutoCloseable {
     Path log = DemoLog.of("cassandra");
     return embedded
         .onDeath()
-        .thenApply(
-            status -> {
-              try {
-                Files.copy(embedded.logFile(), log, StandardCopyOption.REPLACE_EXISTING);
-              } catch (IOException e) {
-                return "%s; its log cannot be copied: %s".formatted(ExitStatus.describe(status), e);
-              }
-              return "%s; its log is %s".formatted(ExitStatus.describe(status), log);
-            });
+        .thenApply(status -> {
+          try {
+            Files.copy(embedded.logFile(), log, StandardCopyOption.REPLACE_EXISTING);
+          } catch (IOException e) {
+            return "%s; its log cannot be copied: %s".formatted(ExitStatus.describe(status), e);
+          }
+          return "%s; its log is %s".formatted(ExitStatus.describe(status), log);
+        });
   }
 
   /** The driver's configuration for this Cassandra. */

@@ -36,19 +36,17 @@ public final class Commands {
         .setErr(out)
         .setColorScheme(Help.defaultColorScheme(console.isTerminal() ? Ansi.ON : Ansi.OFF))
         .setUsageHelpWidth(columns)
-        .setParameterExceptionHandler(
-            (exception, all) -> {
-              console.line("%s. See ./demo --help.", message(exception));
-              return REFUSED;
-            })
-        .setExecutionExceptionHandler(
-            (exception, commandLine, parsed) -> {
-              LOG.error("The demo failed", exception);
-              console.emptyLine();
-              console.line("FAILED      %s", message(exception));
-              console.line("            More about it in %s", DemoLog.file());
-              return FAILED;
-            })
+        .setParameterExceptionHandler((exception, all) -> {
+          console.line("%s. See ./demo --help.", message(exception));
+          return REFUSED;
+        })
+        .setExecutionExceptionHandler((exception, commandLine, parsed) -> {
+          LOG.error("The demo failed", exception);
+          console.emptyLine();
+          console.line("FAILED      %s", message(exception));
+          console.line("            More about it in %s", DemoLog.file());
+          return FAILED;
+        })
         .execute(arguments);
   }
 

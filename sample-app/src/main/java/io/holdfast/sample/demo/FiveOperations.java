@@ -116,21 +116,19 @@ final class FiveOperations {
     return store
         .appendBatch(
             AppendBatchInput.of(streamId, List.of(events)).withExpectedVersion(expectedVersion))
-        .thenApply(
-            result ->
-                "stored, versions %s to %s"
-                    .formatted(result.events().get(0).version(), result.currentVersion()));
+        .thenApply(result ->
+            "stored, versions %s to %s"
+                .formatted(result.events().get(0).version(), result.currentVersion()));
   }
 
   private void step(String operation, CompletionStage<String> answer, String expected)
       throws TimeoutException, InterruptedException {
     String shown =
         Stages.await(
-            answer.exceptionally(
-                failure -> {
-                  Throwable cause = Stages.unwrap(failure);
-                  return "%s: %s".formatted(cause.getClass().getSimpleName(), cause.getMessage());
-                }),
+            answer.exceptionally(failure -> {
+              Throwable cause = Stages.unwrap(failure);
+              return "%s: %s".formatted(cause.getClass().getSimpleName(), cause.getMessage());
+            }),
             TIMEOUT);
     if (shown.length() > SHORT_ANSWER) {
       console.line("  %s%n      %s", operation, shown);

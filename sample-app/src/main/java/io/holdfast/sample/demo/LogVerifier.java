@@ -58,11 +58,10 @@ final class LogVerifier {
     EventStore store = cluster.store(next.second() + 1);
     LogStream stream = next.first();
     return stored(store, stream)
-        .thenApply(
-            events -> {
-              progress.advance();
-              return StreamDifference.find(stream, events);
-            });
+        .thenApply(events -> {
+          progress.advance();
+          return StreamDifference.find(stream, events);
+        });
   }
 
   /** The stored events, but at most one more than the log has. */

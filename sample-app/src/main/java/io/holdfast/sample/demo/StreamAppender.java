@@ -49,11 +49,10 @@ final class StreamAppender {
       done = done.thenCompose(previous -> appendOne(events.get(version), version));
     }
     return done.<StreamOutcome>thenApply(all -> new StreamOutcome.Appended(stream))
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof ConcurrencyException conflict
-                    ? CompletableFuture.completedStage(conflicted(conflict))
-                    : CompletableFuture.failedStage(failure));
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof ConcurrencyException conflict
+                ? CompletableFuture.completedStage(conflicted(conflict))
+                : CompletableFuture.failedStage(failure));
   }
 
   private StreamOutcome conflicted(ConcurrencyException conflict) {

@@ -45,17 +45,12 @@ record StreamDifference(String streamId, String what) {
   private static Optional<String> compare(
       long version, NewEvent<JsonNode> expected, StreamDomainEvent<?> stored) {
     return differs(version, "version", version, stored.version())
-        .or(
-            () ->
-                content(version, expected, stored)
-                    .filter(what -> !Reimport.isFormer(stored, expected)))
+        .or(() ->
+            content(version, expected, stored).filter(what -> !Reimport.isFormer(stored, expected)))
         .or(() -> differs(version, "set of tags", expected.tags(), stored.tags()))
-        .or(
-            () ->
-                Reimport.difference(expected, stored)
-                    .map(
-                        what ->
-                            "the metadata of event %s is different: %s".formatted(version, what)));
+        .or(() ->
+            Reimport.difference(expected, stored)
+                .map(what -> "the metadata of event %s is different: %s".formatted(version, what)));
   }
 
   private static Optional<String> content(

@@ -55,19 +55,18 @@ public final class CassandraCheck implements Supplier<CompletionStage<Boolean>> 
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     check
         .get()
-        .thenAccept(
-            ready -> {
-              if (ready) {
-                result.complete(true);
-              } else {
-                result.completeExceptionally(
-                    new IllegalStateException(
-                        "Cassandra has not answered since %s %s"
-                            .formatted(
-                                lastAnswer.truncatedTo(ChronoUnit.SECONDS),
-                                check.recentProblems().keySet())));
-              }
-            });
+        .thenAccept(ready -> {
+          if (ready) {
+            result.complete(true);
+          } else {
+            result.completeExceptionally(
+                new IllegalStateException(
+                    "Cassandra has not answered since %s %s"
+                        .formatted(
+                            lastAnswer.truncatedTo(ChronoUnit.SECONDS),
+                            check.recentProblems().keySet())));
+          }
+        });
     return result;
   }
 

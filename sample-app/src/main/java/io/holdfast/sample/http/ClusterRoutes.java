@@ -143,18 +143,16 @@ final class ClusterRoutes extends Responder {
     String shard = shards.shardOf(id);
     return shards
         .byNode()
-        .thenApply(
-            byNode -> {
-              ObjectNode json = ApiJson.MAPPER.createObjectNode();
-              json.put("streamId", id).put("shard", shard).putNull("node");
-              byNode.forEach(
-                  (node, hosted) -> {
-                    if (hosted.contains(shard)) {
-                      json.put("node", node.toString());
-                    }
-                  });
-              return Answers.ok(json);
-            });
+        .thenApply(byNode -> {
+          ObjectNode json = ApiJson.MAPPER.createObjectNode();
+          json.put("streamId", id).put("shard", shard).putNull("node");
+          byNode.forEach((node, hosted) -> {
+            if (hosted.contains(shard)) {
+              json.put("node", node.toString());
+            }
+          });
+          return Answers.ok(json);
+        });
   }
 
   private static CompletionStage<HttpResponse> own(ObjectNode json) {
@@ -189,16 +187,15 @@ final class ClusterRoutes extends Responder {
           Member member = peers.member(address);
           return stopper
               .stop(member, how.asText().equals("kill"), request)
-              .thenApply(
-                  done -> {
-                    story.stopped(member.address());
-                    return Answers.json(
-                        202,
-                        ApiJson.MAPPER
-                            .createObjectNode()
-                            .put("address", address)
-                            .put("how", how.asText()));
-                  });
+              .thenApply(done -> {
+                story.stopped(member.address());
+                return Answers.json(
+                    202,
+                    ApiJson.MAPPER
+                        .createObjectNode()
+                        .put("address", address)
+                        .put("how", how.asText()));
+              });
         });
   }
 }

@@ -78,21 +78,19 @@ final class ClusterStory {
     this.shards = shards;
     ActorRef<ClusterDomainEvent> listener =
         system.systemActorOf(
-            Behaviors.receiveMessage(
-                event -> {
-                  add(event);
-                  return Behaviors.same();
-                }),
+            Behaviors.receiveMessage(event -> {
+              add(event);
+              return Behaviors.same();
+            }),
             "sample-cluster-story",
             Props.empty());
     Cluster.get(system).subscriptions().tell(Subscribe.create(listener, ClusterDomainEvent.class));
     ActorRef<StreamsFailedOver> failovers =
         system.systemActorOf(
-            Behaviors.receiveMessage(
-                event -> {
-                  add(event.member(), "failover");
-                  return Behaviors.same();
-                }),
+            Behaviors.receiveMessage(event -> {
+              add(event.member(), "failover");
+              return Behaviors.same();
+            }),
             "sample-failover-story",
             Props.empty());
     system.eventStream().tell(new EventStream.Subscribe<>(StreamsFailedOver.class, failovers));
@@ -167,19 +165,18 @@ final class ClusterStory {
 
   /** Finds the shards that are on another node than before. */
   synchronized void compare(Map<Address, Set<String>> byNode) {
-    byNode.forEach(
-        (node, hosted) -> {
-          Map<Address, Set<String>> moved = new HashMap<>();
-          for (String shard : hosted) {
-            Address before = nodes.putIfAbsent(shard, node);
-            // While a shard moves, both nodes may have reported it.
-            if (before != null && !byNode.getOrDefault(before, Set.of()).contains(shard)) {
-              nodes.put(shard, node);
-              moved.computeIfAbsent(before, from -> new TreeSet<>()).add(shard);
-            }
-          }
-          moved.forEach((from, which) -> addMove(node, from, which));
-        });
+    byNode.forEach((node, hosted) -> {
+      Map<Address, Set<String>> moved = new HashMap<>();
+      for (String shard : hosted) {
+        Address before = nodes.putIfAbsent(shard, node);
+        // While a shard moves, both nodes may have reported it.
+        if (before != null && !byNode.getOrDefault(before, Set.of()).contains(shard)) {
+          nodes.put(shard, node);
+          moved.computeIfAbsent(before, from -> new TreeSet<>()).add(shard);
+        }
+      }
+      moved.forEach((from, which) -> addMove(node, from, which));
+    });
   }
 
   private void addMove(Address to, Address from, Set<String> moved) {

@@ -78,11 +78,10 @@ public final class NodeDirectory {
   /** The entries that this node knows, by the addresses of the nodes. */
   CompletionStage<Map<String, Entry>> entries() {
     return Patterns.ask(replicator, new Replicator.Get<>(KEY, Replicator.readLocal()), TIMEOUT)
-        .thenCompose(
-            answer ->
-                answer instanceof Replicator.GetSuccess<?> found
-                    ? CompletableFuture.completedFuture(decode(found))
-                    : CompletableFuture.completedFuture(Map.<String, Entry>of()));
+        .thenCompose(answer ->
+            answer instanceof Replicator.GetSuccess<?> found
+                ? CompletableFuture.completedFuture(decode(found))
+                : CompletableFuture.completedFuture(Map.<String, Entry>of()));
   }
 
   private static Map<String, Entry> decode(Replicator.GetSuccess<?> found) {

@@ -62,12 +62,11 @@ final class NodeStopper {
             node ->
                 HttpRequest.POST(node + request.getUri().path())
                     .withEntity(ContentTypes.APPLICATION_JSON, ApiJson.write(body)))
-        .thenApply(
-            response -> {
-              if (response.status().intValue() != 202) {
-                throw Problem.of(502, "node", "that node answered " + response.status());
-              }
-              return Done.getInstance();
-            });
+        .thenApply(response -> {
+          if (response.status().intValue() != 202) {
+            throw Problem.of(502, "node", "that node answered " + response.status());
+          }
+          return Done.getInstance();
+        });
   }
 }

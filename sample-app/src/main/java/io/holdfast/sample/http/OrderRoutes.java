@@ -136,18 +136,16 @@ final class OrderRoutes extends Responder {
 
   private CompletionStage<HttpResponse> row(String id, HttpRequest request) {
     return view.get(id)
-        .thenApply(
-            row -> {
-              OrderRow found =
-                  row.orElseThrow(
-                      () ->
-                          Problem.notFound(
-                                  "the list has no such order; it may be a moment behind its stream, for which minVersion waits")
-                              .with("value", id));
-              ObjectNode json = json(id, found.version(), found.state());
-              json.put("updated", found.updated().toString());
-              return Answers.ifNew(request, found.version(), () -> Answers.ok(json));
-            });
+        .thenApply(row -> {
+          OrderRow found =
+              row.orElseThrow(() ->
+                  Problem.notFound(
+                          "the list has no such order; it may be a moment behind its stream, for which minVersion waits")
+                      .with("value", id));
+          ObjectNode json = json(id, found.version(), found.state());
+          json.put("updated", found.updated().toString());
+          return Answers.ifNew(request, found.version(), () -> Answers.ok(json));
+        });
   }
 
   private CompletionStage<HttpResponse> state(String id, HttpRequest request) {
@@ -155,16 +153,14 @@ final class OrderRoutes extends Responder {
     long version =
         new Parameters(request).number("version", 0, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
     return readable(id, orders.at(id, version))
-        .thenCompose(
-            order -> {
-              ObjectNode json = json(id, order.version(), order.state());
-              return payBy(id, order.state())
-                  .thenApply(
-                      payBy -> {
-                        payBy.ifPresent(time -> json.put("payBy", time.toString()));
-                        return Answers.ifNew(request, order.version(), () -> Answers.ok(json));
-                      });
-            });
+        .thenCompose(order -> {
+          ObjectNode json = json(id, order.version(), order.state());
+          return payBy(id, order.state())
+              .thenApply(payBy -> {
+                payBy.ifPresent(time -> json.put("payBy", time.toString()));
+                return Answers.ifNew(request, order.version(), () -> Answers.ok(json));
+              });
+        });
   }
 
   private CompletionStage<Optional<Instant>> payBy(String id, OrderState state) {
@@ -191,13 +187,11 @@ final class OrderRoutes extends Responder {
         body -> {
           OrderCommand.Place place = (OrderCommand.Place) command("place", body);
           return readable(id, orders.place(id, place, (int) seconds.getAsLong()))
-              .thenApply(
-                  placed -> {
-                    ObjectNode json = json(id, placed.stored().currentVersion(), placed.state());
-                    json.put("payBy", placed.payBy().toString());
-                    return decided(
-                        json, placed.stored().currentVersion(), placed.stored().events());
-                  });
+              .thenApply(placed -> {
+                ObjectNode json = json(id, placed.stored().currentVersion(), placed.state());
+                json.put("payBy", placed.payBy().toString());
+                return decided(json, placed.stored().currentVersion(), placed.stored().events());
+              });
         });
   }
 
@@ -208,12 +202,9 @@ final class OrderRoutes extends Responder {
         request,
         body ->
             readable(id, orders.handle(id, command(command, body)))
-                .thenApply(
-                    done ->
-                        decided(
-                            json(id, done.version(), done.state()),
-                            done.version(),
-                            done.events())));
+                .thenApply(done ->
+                    decided(
+                        json(id, done.version(), done.state()), done.version(), done.events())));
   }
 
   private static OrderCommand command(String name, byte[] body) {
@@ -255,9 +246,8 @@ final class OrderRoutes extends Responder {
    * the rules of the order refuse the command.
    */
   private static <T> CompletionStage<T> readable(String id, CompletionStage<T> stage) {
-    return stage.exceptionallyCompose(
-        failure ->
-            CompletableFuture.failedFuture(problem(Stages.unwrap(failure)).with("streamId", id)));
+    return stage.exceptionallyCompose(failure ->
+        CompletableFuture.failedFuture(problem(Stages.unwrap(failure)).with("streamId", id)));
   }
 
   private static Problem problem(Throwable failure) {

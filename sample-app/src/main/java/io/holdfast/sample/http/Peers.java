@@ -39,10 +39,9 @@ final class Peers {
     return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
         .filter(candidate -> candidate.address().toString().equals(address))
         .findFirst()
-        .orElseThrow(
-            () ->
-                Problem.notFound("no member has this address; GET /api/cluster lists them")
-                    .with("value", address));
+        .orElseThrow(() ->
+            Problem.notFound("no member has this address; GET /api/cluster lists them")
+                .with("value", address));
   }
 
   boolean isThis(Member member) {
@@ -59,29 +58,26 @@ final class Peers {
     String address = member.address().toString();
     return directory
         .entries()
-        .thenCompose(
-            entries -> {
-              NodeDirectory.Entry entry = entries.get(address);
-              if (entry == null) {
-                throw unavailable("where that node serves HTTP is not known yet", address);
-              }
-              HttpRequest asked = request.apply(entry.addressForNodes().toString());
-              return Http.get(system).singleRequest(TokenCheck.authorized(asked, token));
-            })
-        .thenCompose(
-            response ->
-                response
-                    .entity()
-                    .toStrict(TIMEOUT.toMillis(), MAX_BYTES, system)
-                    .thenApply(response::withEntity))
+        .thenCompose(entries -> {
+          NodeDirectory.Entry entry = entries.get(address);
+          if (entry == null) {
+            throw unavailable("where that node serves HTTP is not known yet", address);
+          }
+          HttpRequest asked = request.apply(entry.addressForNodes().toString());
+          return Http.get(system).singleRequest(TokenCheck.authorized(asked, token));
+        })
+        .thenCompose(response ->
+            response
+                .entity()
+                .toStrict(TIMEOUT.toMillis(), MAX_BYTES, system)
+                .thenApply(response::withEntity))
         .toCompletableFuture()
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionallyCompose(
-            failure -> {
-              throw Stages.unwrap(failure) instanceof Problem known
-                  ? known
-                  : unavailable("that node does not answer", address);
-            });
+        .exceptionallyCompose(failure -> {
+          throw Stages.unwrap(failure) instanceof Problem known
+              ? known
+              : unavailable("that node does not answer", address);
+        });
   }
 
   private static Problem unavailable(String detail, String address) {

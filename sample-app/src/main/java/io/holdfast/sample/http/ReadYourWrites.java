@@ -57,19 +57,17 @@ final class ReadYourWrites {
     OptionalInt preferred = preferredSeconds(request);
     return await
         .apply(Duration.ofSeconds(preferred.orElse(DEFAULT_SECONDS)))
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    Stages.unwrap(failure) instanceof NotHandledException late
-                        ? problem(late)
-                        : failure))
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                Stages.unwrap(failure) instanceof NotHandledException late
+                    ? problem(late)
+                    : failure))
         .thenCompose(handled -> read.get())
-        .thenApply(
-            response ->
-                preferred.isEmpty()
-                    ? response
-                    : response.addHeader(
-                        RawHeader.create("Preference-Applied", "wait=" + preferred.getAsInt())));
+        .thenApply(response ->
+            preferred.isEmpty()
+                ? response
+                : response.addHeader(
+                    RawHeader.create("Preference-Applied", "wait=" + preferred.getAsInt())));
   }
 
   private static Problem problem(NotHandledException late) {

@@ -81,19 +81,17 @@ public final class DriverSession {
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return opening.thenCompose(
-        open ->
-            prepare
-                .apply(open)
-                .handle(
-                    (done, failure) -> {
-                      if (failure == null) {
-                        return CompletableFuture.completedFuture(open);
-                      }
-                      open.closeAsync();
-                      return CompletableFuture.<CqlSession>failedFuture(failure);
-                    })
-                .thenCompose(stage -> stage));
+    return opening.thenCompose(open ->
+        prepare
+            .apply(open)
+            .handle((done, failure) -> {
+              if (failure == null) {
+                return CompletableFuture.completedFuture(open);
+              }
+              open.closeAsync();
+              return CompletableFuture.<CqlSession>failedFuture(failure);
+            })
+            .thenCompose(stage -> stage));
   }
 
   private synchronized CompletionStage<Done> close() {

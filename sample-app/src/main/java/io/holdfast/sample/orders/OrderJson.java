@@ -78,11 +78,8 @@ public final class OrderJson {
   /** The path of the field that could not be read, such as {@code items.0.quantity}. */
   public static String path(JsonMappingException failure) {
     return failure.getPath().stream()
-        .map(
-            step ->
-                step.getFieldName() == null
-                    ? Integer.toString(step.getIndex())
-                    : step.getFieldName())
+        .map(step ->
+            step.getFieldName() == null ? Integer.toString(step.getIndex()) : step.getFieldName())
         .collect(Collectors.joining("."));
   }
 }

@@ -79,15 +79,14 @@ public final class OrderView {
     OrderJson.read(event); // Parks a malformed event.
     return table
         .get(event.streamId())
-        .thenCompose(
-            row -> {
-              long known = row.map(OrderRow::version).orElse(0L);
-              if (known >= event.version()) {
-                return CompletableFuture.completedFuture(null);
-              }
-              OrderState before = row.map(OrderRow::state).orElse(rules.initialState());
-              return after(before, known, event).thenCompose(state -> put(event, state));
-            });
+        .thenCompose(row -> {
+          long known = row.map(OrderRow::version).orElse(0L);
+          if (known >= event.version()) {
+            return CompletableFuture.completedFuture(null);
+          }
+          OrderState before = row.map(OrderRow::state).orElse(rules.initialState());
+          return after(before, known, event).thenCompose(state -> put(event, state));
+        });
   }
 
   /**

@@ -80,12 +80,11 @@ public final class Orders {
         .command(orderId, place)
         .and(terms.command(orderId, new PaymentTerm(payWithinSeconds)))
         .commit()
-        .thenApply(
-            both ->
-                new Placed(
-                    requireNonNull(both.streams().get(orderId)),
-                    both.decided(service, orderId).state(),
-                    PaymentTerm.end(both.decided(terms, orderId).events().get(0)).orElseThrow()));
+        .thenApply(both ->
+            new Placed(
+                requireNonNull(both.streams().get(orderId)),
+                both.decided(service, orderId).state(),
+                PaymentTerm.end(both.decided(terms, orderId).events().get(0)).orElseThrow()));
   }
 
   /** An order that was placed with a term. */

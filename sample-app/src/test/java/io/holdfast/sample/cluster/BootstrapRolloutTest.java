@@ -53,13 +53,10 @@ class BootstrapRolloutTest {
       start(withBootstrap(ports.get(2), ports.get(1)));
 
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(nodes)
-                      .allSatisfy(
-                          node ->
-                              assertThat(Cluster.get(node.system()).state().getMembers())
-                                  .hasSize(3)));
+          .untilAsserted(() ->
+              assertThat(nodes)
+                  .allSatisfy(node ->
+                      assertThat(Cluster.get(node.system()).state().getMembers()).hasSize(3)));
       URI ready = URI.create(pod.managementAddress() + "/ready");
       await()
           .ignoreExceptions()
@@ -81,9 +78,9 @@ class BootstrapRolloutTest {
   private static Config ofManifests(KubernetesApi api, int port) {
     return ConfigFactory.parseString(
             """
-        POD_NAME = new, POD_IP = "%s", CASSANDRA_USERNAME = unused, CASSANDRA_PASSWORD = unused
-        holdfast.kubernetes { port = %s, service-account = "%s" }
-        """
+            POD_NAME = new, POD_IP = "%s", CASSANDRA_USERNAME = unused, CASSANDRA_PASSWORD = unused
+            holdfast.kubernetes { port = %s, service-account = "%s" }
+            """
                 .formatted(IP, port, api.serviceAccount()))
         .withFallback(ConfigFactory.parseMap(api.environment()))
         .withFallback(
@@ -95,11 +92,11 @@ class BootstrapRolloutTest {
     Config local =
         ConfigFactory.parseString(
             """
-        holdfast.cassandra.keyspace = bootstrap_rollout
-        holdfast.sample.http { host = "127.0.0.1", port = 0 }
-        pekko.remote.artery.canonical.port = 0
-        pekko.coordinated-shutdown.exit-jvm = off
-        """);
+            holdfast.cassandra.keyspace = bootstrap_rollout
+            holdfast.sample.http { host = "127.0.0.1", port = 0 }
+            pekko.remote.artery.canonical.port = 0
+            pekko.coordinated-shutdown.exit-jvm = off
+            """);
     Config patient = ConfigFactory.parseResources("node.conf");
     Node node =
         Node.start(

@@ -119,10 +119,9 @@ class ServeTest {
       letTheSecondLeave(nodesWithStreams(output));
       await().until(() -> nodes.stream().filter(ProcessHandle::isAlive).count() == 1);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(Files.readString(output))
-                      .containsPattern("Node 2 +has ended: exit code 0; its log is .*node-2.log"));
+          .untilAsserted(() ->
+              assertThat(Files.readString(output))
+                  .containsPattern("Node 2 +has ended: exit code 0; its log is .*node-2.log"));
 
       serve.destroyForcibly();
 
@@ -214,13 +213,12 @@ class ServeTest {
     }
     assertThat(ofMember).contains("Up", "stopped").endsWith("Removed");
     assertThat(story)
-        .anySatisfy(
-            entry -> {
-              assertThat(entry.path("what").asText()).isEqualTo("shards");
-              assertThat(entry.path("from").asText()).isEqualTo(left);
-              assertThat(entry.path("shards")).isNotEmpty();
-              assertThat(entry.path("millis").isNumber()).isTrue();
-            });
+        .anySatisfy(entry -> {
+          assertThat(entry.path("what").asText()).isEqualTo("shards");
+          assertThat(entry.path("from").asText()).isEqualTo(left);
+          assertThat(entry.path("shards")).isNotEmpty();
+          assertThat(entry.path("millis").isNumber()).isTrue();
+        });
   }
 
   private static JsonNode cluster(String node) throws IOException, InterruptedException {

@@ -16,7 +16,8 @@ final class TestLogs {
   /** A line with an event. */
   static String line(String streamId, String id) {
     return """
-        {"specversion":"1.0","id":"%s","source":"test","subject":"%s","type":"Happened","userid":"ada","data":{"of":"%s"}}"""
+    {"specversion":"1.0","id":"%s","source":"test","subject":"%s","type":"Happened","userid":"ada","data":{"of":"%s"}}\
+    """
         .formatted(id, streamId, id);
   }
 

@@ -45,11 +45,10 @@ class PeersTest {
       // A busy machine may need more than the two seconds that a node has for its answer.
       await()
           .ignoreException(ExecutionException.class)
-          .until(
-              () ->
-                  Patience.get(peers.ask(Cluster.get(system).selfMember(), HttpRequest::GET))
-                      .status()
-                      .equals(StatusCodes.OK));
+          .until(() ->
+              Patience.get(peers.ask(Cluster.get(system).selfMember(), HttpRequest::GET))
+                  .status()
+                  .equals(StatusCodes.OK));
     } finally {
       system.terminate();
       Patience.get(system.getWhenTerminated());

@@ -123,10 +123,9 @@ class DashboardAndAlertsTest {
   private static void addIfMissing(List<String> missing, String name, String label) {
     boolean there =
         scraped.stream()
-            .anyMatch(
-                line ->
-                    (line.startsWith(name + "{") || line.startsWith(name + " "))
-                        && line.contains(label));
+            .anyMatch(line ->
+                (line.startsWith(name + "{") || line.startsWith(name + " "))
+                    && line.contains(label));
     if (!there) {
       missing.add(name + "{" + label + "}");
     }

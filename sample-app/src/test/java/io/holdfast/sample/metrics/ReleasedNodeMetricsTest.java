@@ -30,13 +30,12 @@ class ReleasedNodeMetricsTest {
               NodeMetrics.start(system).registry().getMeters().stream()
                   .map(Meter::getId)
                   .filter(id -> !id.getName().matches(OF_OTHERS))
-                  .map(
-                      id ->
-                          "%s %s %s"
-                              .formatted(
-                                  id.getName(),
-                                  id.getType(),
-                                  id.getTags().stream().map(Tag::getKey).toList()))
+                  .map(id ->
+                      "%s %s %s"
+                          .formatted(
+                              id.getName(),
+                              id.getType(),
+                              id.getTags().stream().map(Tag::getKey).toList()))
                   .toList());
     } finally {
       system.terminate();

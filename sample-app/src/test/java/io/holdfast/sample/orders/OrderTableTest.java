@@ -89,10 +89,8 @@ class OrderTableTest {
       Patience.get(table.put(row));
       assertThat(Patience.get(table.get(row.orderId()))).contains(row);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(Levels.RECORDED)
-                      .containsExactly("INSERT " + level, "SELECT " + level));
+          .untilAsserted(() ->
+              assertThat(Levels.RECORDED).containsExactly("INSERT " + level, "SELECT " + level));
 
       for (int i = 1; i <= 5; i++) {
         Patience.get(table.put(new OrderRow("Order|" + i, 1, Instant.EPOCH, OrderState.NEW)));

@@ -111,7 +111,8 @@ class OperatorPageTest extends PageFixture {
           window.release?.();
           return new Promise((resolve) => (window.release = () => resolve(answer)));
         };
-        true""");
+        true\
+        """);
     try {
       append("order-slow", "OrderShipped", "{}");
       tab.until("window.release !== null");
@@ -133,13 +134,12 @@ class OperatorPageTest extends PageFixture {
     append("silent-1", "Noted", "{}");
     show("/streams");
     tab.untilText("main .streams", "silent-1");
-    api.withoutCassandra(
-        () -> {
-          tab.evaluate("location.hash = '#/streams/silent-1'");
-          tab.untilText("#banner", "Cassandra has not answered since");
-          assertThat(tab.text("main")).doesNotContain("Exception", "unavailable");
-          assertAccessible("silent", 1280, "light");
-        });
+    api.withoutCassandra(() -> {
+      tab.evaluate("location.hash = '#/streams/silent-1'");
+      tab.untilText("#banner", "Cassandra has not answered since");
+      assertThat(tab.text("main")).doesNotContain("Exception", "unavailable");
+      assertAccessible("silent", 1280, "light");
+    });
     tab.untilText("main .event", "Noted");
     tab.until("!document.querySelector('#banner').textContent");
   }

@@ -26,12 +26,11 @@ class PageAccessTest extends PageFixture {
     tab.untilText("h1", "Streams");
     // The page forgets the first key after a while.
     await()
-        .until(
-            () -> {
-              tab.press("g");
-              tab.press("c");
-              return tab.text("h1").equals("Cluster");
-            });
+        .until(() -> {
+          tab.press("g");
+          tab.press("c");
+          return tab.text("h1").equals("Cluster");
+        });
     tab.evaluate("document.querySelector('.skip').focus()");
     tab.press("Enter");
     tab.until("document.activeElement.id === 'main'");

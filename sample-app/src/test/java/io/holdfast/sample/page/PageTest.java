@@ -396,13 +396,12 @@ class PageTest extends PageFixture {
   void showsAnUnpaidOrderCancelledWithoutAReload() {
     show("/orders");
     tab.until("document.querySelector('main .empty, main table')");
-    api.whileNoOrderExpires(
-        () -> {
-          tab.press("n");
-          tab.fill("dialog [name=payWithinSeconds]", "1");
-          tab.clickButton("Place order");
-          tab.untilText("main .expiry", "this order expires at");
-        });
+    api.whileNoOrderExpires(() -> {
+      tab.press("n");
+      tab.fill("dialog [name=payWithinSeconds]", "1");
+      tab.clickButton("Place order");
+      tab.untilText("main .expiry", "this order expires at");
+    });
 
     tab.untilText("main .expiry", "not paid in time");
     tab.untilText("main .head", "version 2");
@@ -456,11 +455,10 @@ class PageTest extends PageFixture {
     show("/streams/copied-1");
     // The message is there for some seconds only.
     await()
-        .until(
-            () -> {
-              tab.clickButton("Copy payload");
-              return tab.text("#toasts").contains("Copied.");
-            });
+        .until(() -> {
+          tab.clickButton("Copy payload");
+          return tab.text("#toasts").contains("Copied.");
+        });
     assertThat(tab.clipboard()).startsWith("{\n  \"price\": 1.10,");
     assertThat(tab.count("main .json .number[title=number], main .json .boolean")).isEqualTo(2);
     tab.click("main .json details details > summary");

@@ -217,10 +217,9 @@ public record ComparedCase(String name, String description, Load load, List<Vari
    */
   static ComparedCase named(String name) {
     return find(name)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "there is no case '%s'; there are %s".formatted(name, names())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "there is no case '%s'; there are %s".formatted(name, names())));
   }
 
   /** The case with this name, if there is one. */

@@ -126,13 +126,12 @@ final class Comparison implements AutoCloseable {
             }
           }
         });
-    serverWork.forEach(
-        (measured, work) ->
-            results.add(
-                measured.compared().name(),
-                Figures.SERVER_UNTIL_IDLE,
-                measured.variant().toString(),
-                work.microsPerEvent()));
+    serverWork.forEach((measured, work) ->
+        results.add(
+            measured.compared().name(),
+            Figures.SERVER_UNTIL_IDLE,
+            measured.variant().toString(),
+            work.microsPerEvent()));
     return results;
   }
 

@@ -73,13 +73,12 @@ final class Deliveries {
     }
     Measurement.Recorder recorder = new Measurement.Recorder();
     synchronized (this) {
-      acknowledgedNanos.forEach(
-          (event, acknowledged) -> {
-            if (acknowledged - countedFromNanos >= 0) {
-              recorder.record(
-                  Math.max(0, deliveredNanos.getOrDefault(event, acknowledged) - acknowledged));
-            }
-          });
+      acknowledgedNanos.forEach((event, acknowledged) -> {
+        if (acknowledged - countedFromNanos >= 0) {
+          recorder.record(
+              Math.max(0, deliveredNanos.getOrDefault(event, acknowledged) - acknowledged));
+        }
+      });
     }
     return recorder.close();
   }

@@ -48,11 +48,11 @@ public record Contact(String host, int port, String datacenter, List<Long> proce
   /** The driver's settings for this address. */
   public String driverSettings() {
     return """
-        datastax-java-driver.basic {
-          contact-points = ["%s:%s"]
-          load-balancing-policy.local-datacenter = "%s"
-        }
-        """
+    datastax-java-driver.basic {
+      contact-points = ["%s:%s"]
+      load-balancing-policy.local-datacenter = "%s"
+    }
+    """
         .formatted(host, port, datacenter);
   }
 

@@ -207,14 +207,13 @@ final class DeadlineBenchmark {
   private double untimed() {
     lateness.clear();
     return TARGETS
-        / seconds(
-            () -> {
-              await(
-                  Source.range(1, TARGETS)
-                      .mapAsyncUnordered(IN_FLIGHT, i -> append(new Planned(0, 0, 1)))
-                      .run(system));
-              awaitRings(TARGETS);
-            });
+        / seconds(() -> {
+          await(
+              Source.range(1, TARGETS)
+                  .mapAsyncUnordered(IN_FLIGHT, i -> append(new Planned(0, 0, 1)))
+                  .run(system));
+          awaitRings(TARGETS);
+        });
   }
 
   private void awaitRings(int count) {

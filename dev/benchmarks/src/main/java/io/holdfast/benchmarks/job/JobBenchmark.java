@@ -81,13 +81,12 @@ final class JobBenchmark {
     String scenario = title + JobRound.RATES;
     Map<String, Map<String, List<Double>>> subjects =
         results.scenarios().getOrDefault(scenario, Map.of());
-    subjects.forEach(
-        (subject, rates) -> {
-          List<Double> rebuilds = rates.get(JobCase.REBUILD.toString());
-          if (rebuilds != null) {
-            results.add(scenario, "best rebuild", subject, Collections.max(rebuilds));
-          }
-        });
+    subjects.forEach((subject, rates) -> {
+      List<Double> rebuilds = rates.get(JobCase.REBUILD.toString());
+      if (rebuilds != null) {
+        results.add(scenario, "best rebuild", subject, Collections.max(rebuilds));
+      }
+    });
     String holdfast = JobSubject.HOLDFAST.toString();
     Map<String, List<Double>> own = subjects.getOrDefault(holdfast, Map.of());
     List<Double> alone = own.getOrDefault(JobCase.WRITE.toString(), List.of());

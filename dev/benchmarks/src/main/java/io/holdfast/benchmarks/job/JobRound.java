@@ -145,13 +145,12 @@ public final class JobRound {
     AtomicInteger count = new AtomicInteger();
     AtomicLong most = new AtomicLong();
     Source<Delivered, NotUsed> probed =
-        source.map(
-            event -> {
-              if (count.incrementAndGet() % step == 0) {
-                most.accumulateAndGet(UsedHeap.bytes(), Math::max);
-              }
-              return event;
-            });
+        source.map(event -> {
+          if (count.incrementAndGet() % step == 0) {
+            most.accumulateAndGet(UsedHeap.bytes(), Math::max);
+          }
+          return event;
+        });
     consume(prefix(JobCase.WRITE), List.of(probed), () -> {});
     // The workload and the consumer have an int for each event and two for each stream.
     long own = (workload.events() + 2L * workload.streams()) * Integer.BYTES;

@@ -92,11 +92,10 @@ interface SlowStoreWorker {
       Source<Delivered, NotUsed> checked =
           node.rebuild(SlowHistory.PREFIX)
               .filterNot(event -> event.stream().equals(SlowHistory.RARE))
-              .map(
-                  event -> {
-                    consumer.accept(event);
-                    return event;
-                  });
+              .map(event -> {
+                consumer.accept(event);
+                return event;
+              });
       List<Long> servers = node.database().processes();
       CpuTimes before = CpuTimes.now(servers);
       double millis = millisToRead(checked, events);

@@ -82,19 +82,18 @@ final class BusyStream {
       int client, Measurement.Recorder recorder) {
     int node = client % load.nodes();
     return sell(node)
-        .thenCompose(
-            isAcknowledged -> {
-              if (!recorder.isOpen()) {
-                return CompletableFuture.completedFuture(isAcknowledged);
-              } else if (isAcknowledged) {
-                byNode.incrementAndGet(node);
-                return CompletableFuture.completedFuture(true);
-              }
-              // The pause keeps the stack flat if commands are refused at once.
-              return new CompletableFuture<Boolean>()
-                  .completeOnTimeout(false, 1, TimeUnit.MILLISECONDS)
-                  .thenCompose(paused -> sellUntilAcknowledged(client, recorder));
-            });
+        .thenCompose(isAcknowledged -> {
+          if (!recorder.isOpen()) {
+            return CompletableFuture.completedFuture(isAcknowledged);
+          } else if (isAcknowledged) {
+            byNode.incrementAndGet(node);
+            return CompletableFuture.completedFuture(true);
+          }
+          // The pause keeps the stack flat if commands are refused at once.
+          return new CompletableFuture<Boolean>()
+              .completeOnTimeout(false, 1, TimeUnit.MILLISECONDS)
+              .thenCompose(paused -> sellUntilAcknowledged(client, recorder));
+        });
   }
 
   /** Completes with whether the command was acknowledged. */
@@ -103,15 +102,14 @@ final class BusyStream {
     String prefix = number + " ";
     return nodes
         .sell(node, stream, new Written(prefix + TEXT.substring(prefix.length())))
-        .handle(
-            (answer, failure) -> {
-              if (failure == null) {
-                acknowledged.add(number);
-              } else {
-                failed.put(number, nodes.causeOf(failure));
-              }
-              return failure == null;
-            });
+        .handle((answer, failure) -> {
+          if (failure == null) {
+            acknowledged.add(number);
+          } else {
+            failed.put(number, nodes.causeOf(failure));
+          }
+          return failure == null;
+        });
   }
 
   /** The stream's host comes first, because it differs between the rounds. */

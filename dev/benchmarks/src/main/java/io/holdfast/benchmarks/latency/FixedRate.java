@@ -50,12 +50,11 @@ final class FixedRate {
           .get(0)
           .via(end.flow())
           .runForeach(this::deliver, store.system())
-          .exceptionally(
-              failure -> {
-                subscribed.fail(failure);
-                delivered.fail(failure);
-                return null;
-              });
+          .exceptionally(failure -> {
+            subscribed.fail(failure);
+            delivered.fail(failure);
+            return null;
+          });
       ClosedLoop.send(1, stream -> append(stream, subscribed::advance));
       subscribed.await("delivered");
 

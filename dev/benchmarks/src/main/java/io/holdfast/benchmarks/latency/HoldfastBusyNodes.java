@@ -31,9 +31,8 @@ final class HoldfastBusyNodes implements BusyNodes {
     this.cluster = cluster;
     services =
         IntStream.range(0, nodes)
-            .mapToObj(
-                node ->
-                    CommandService.of(cluster.store(node), new Counting<Written>(), Written.class))
+            .mapToObj(node ->
+                CommandService.of(cluster.store(node), new Counting<Written>(), Written.class))
             .toList();
   }
 

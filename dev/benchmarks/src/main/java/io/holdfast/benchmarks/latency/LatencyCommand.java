@@ -169,12 +169,11 @@ public final class LatencyCommand implements Callable<Integer> {
         DatabaseMeter meter = new DatabaseMeter(nodes.direct(), shim)) {
       List<Site> sites =
           subjects.stream()
-              .map(
-                  subject ->
-                      new Site(
-                          subject,
-                          nodes.keyspace("latency_" + subject.name().toLowerCase(Locale.ROOT)),
-                          postgres == null ? null : postgres.url()))
+              .map(subject ->
+                  new Site(
+                      subject,
+                      nodes.keyspace("latency_" + subject.name().toLowerCase(Locale.ROOT)),
+                      postgres == null ? null : postgres.url()))
               .toList();
       if (!warm.isEmpty()) {
         measureWarm(warm, sites, meter, nodes.direct());

@@ -60,12 +60,11 @@ public final class LatencyPage {
       Map<String, Map<String, Map<String, List<Double>>>> cases = new LinkedHashMap<>();
       results
           .scenarios()
-          .forEach(
-              (name, measured) -> {
-                if (shown.contains(name) && name.startsWith(prefix)) {
-                  cases.put(name.substring(prefix.length()), measured);
-                }
-              });
+          .forEach((name, measured) -> {
+            if (shown.contains(name) && name.startsWith(prefix)) {
+              cases.put(name.substring(prefix.length()), measured);
+            }
+          });
       text.append("With " + millis + " ms added to each disk sync:\n\n").append(table.apply(cases));
     }
     return text.toString();
@@ -74,38 +73,37 @@ public final class LatencyPage {
   private static String latencies(Map<String, Map<String, Map<String, List<Double>>>> cases) {
     List<String> subjects = subjects(cases);
     StringBuilder text = header("median ms [min–max] (p99)", subjects);
-    cases.forEach(
-        (name, measured) -> {
-          List<Map<String, List<Double>>> columns = columns(subjects, measured);
-          text.append(row(label(name), columns, figures -> percentiles(figures, "")));
-          text.append(
-              row(
-                  CaseLabels.of(name) + ": until the handler has the event",
-                  columns,
-                  figures -> percentiles(figures, "handler ")));
-          if (name.endsWith(LatencyCase.REPLAY.toString())) {
-            text.append(
-                row(
-                    CaseLabels.of(name) + ": mean",
-                    columns,
-                    figures -> medianAndRange(figures, Figures.MEAN_MILLIS)));
-          }
-          if (name.endsWith("-64")) {
-            text.append(
-                row(
-                    CaseLabels.of(name) + ": " + Figures.REQUEST_RATE,
-                    columns,
-                    figures -> medianAndRange(figures, Figures.REQUEST_RATE)));
-          }
-          if (name.endsWith(LatencyCase.JOB.toString())
-              || name.endsWith(LatencyCase.CLIENTS_200.toString())) {
-            text.append(
-                row(
-                    CaseLabels.of(name) + ": " + Figures.APPEND_RATE,
-                    columns,
-                    figures -> medianAndRange(figures, Figures.APPEND_RATE)));
-          }
-        });
+    cases.forEach((name, measured) -> {
+      List<Map<String, List<Double>>> columns = columns(subjects, measured);
+      text.append(row(label(name), columns, figures -> percentiles(figures, "")));
+      text.append(
+          row(
+              CaseLabels.of(name) + ": until the handler has the event",
+              columns,
+              figures -> percentiles(figures, "handler ")));
+      if (name.endsWith(LatencyCase.REPLAY.toString())) {
+        text.append(
+            row(
+                CaseLabels.of(name) + ": mean",
+                columns,
+                figures -> medianAndRange(figures, Figures.MEAN_MILLIS)));
+      }
+      if (name.endsWith("-64")) {
+        text.append(
+            row(
+                CaseLabels.of(name) + ": " + Figures.REQUEST_RATE,
+                columns,
+                figures -> medianAndRange(figures, Figures.REQUEST_RATE)));
+      }
+      if (name.endsWith(LatencyCase.JOB.toString())
+          || name.endsWith(LatencyCase.CLIENTS_200.toString())) {
+        text.append(
+            row(
+                CaseLabels.of(name) + ": " + Figures.APPEND_RATE,
+                columns,
+                figures -> medianAndRange(figures, Figures.APPEND_RATE)));
+      }
+    });
     Map.Entry<String, Map<String, Map<String, List<Double>>>> first =
         cases.entrySet().iterator().next();
     return text + "\n" + plot(CaseLabels.of(first.getKey()), subjects, first.getValue());
@@ -133,10 +131,9 @@ public final class LatencyPage {
   private static String rates(Map<String, Map<String, Map<String, List<Double>>>> cases) {
     List<String> subjects = subjects(cases);
     StringBuilder text = header("requests/s [min–max]; median ms [min–max] (p99)", subjects);
-    cases.forEach(
-        (name, measured) ->
-            text.append(
-                row(label(name), columns(subjects, measured), LatencyPage::rateAndPercentiles)));
+    cases.forEach((name, measured) ->
+        text.append(
+            row(label(name), columns(subjects, measured), LatencyPage::rateAndPercentiles)));
     return text + "\n";
   }
 

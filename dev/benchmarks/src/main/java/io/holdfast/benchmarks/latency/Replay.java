@@ -87,12 +87,11 @@ final class Replay {
     long sent = System.nanoTime();
     return streams
         .append(prefix + stream, version - 1, List.of(workload.event(stream, version)))
-        .thenRun(
-            () -> {
-              long nanos = System.nanoTime() - sent;
-              all.record(nanos);
-              ofKind.record(nanos);
-            });
+        .thenRun(() -> {
+          long nanos = System.nanoTime() - sent;
+          all.record(nanos);
+          ofKind.record(nanos);
+        });
   }
 
   private Figures figures() {

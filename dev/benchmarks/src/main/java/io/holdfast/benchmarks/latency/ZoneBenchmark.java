@@ -174,11 +174,10 @@ record ZoneBenchmark(
     StringBuilder text = LatencyPage.header("median ms [min–max] (trips between zones)", subjects);
     results
         .scenarios()
-        .forEach(
-            (label, measured) ->
-                text.append(
-                    LatencyPage.row(
-                        label, LatencyPage.columns(subjects, measured), ZoneBenchmark::cell)));
+        .forEach((label, measured) ->
+            text.append(
+                LatencyPage.row(
+                    label, LatencyPage.columns(subjects, measured), ZoneBenchmark::cell)));
     return text.toString();
   }
 

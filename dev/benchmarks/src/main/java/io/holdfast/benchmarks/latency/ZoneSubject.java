@@ -28,14 +28,13 @@ enum ZoneSubject {
   /** On a peer, an append is already a command to an actor. */
   List<ZoneCase> cases() {
     return Stream.of(ZoneCase.values())
-        .filter(
-            load ->
-                switch (load) {
-                  case APPEND, READ, NEW, DEPLOYED, CLIENTS_64 -> true;
-                  case COMMAND, PERSIST, VERSION, UNCACHED -> !product.isPeer();
-                  case TRANSFER -> product != JobSubject.PEER_CASSANDRA;
-                  case HANDLER -> this != PEER_CASSANDRA_NO_TAG;
-                })
+        .filter(load ->
+            switch (load) {
+              case APPEND, READ, NEW, DEPLOYED, CLIENTS_64 -> true;
+              case COMMAND, PERSIST, VERSION, UNCACHED -> !product.isPeer();
+              case TRANSFER -> product != JobSubject.PEER_CASSANDRA;
+              case HANDLER -> this != PEER_CASSANDRA_NO_TAG;
+            })
         .toList();
   }
 

@@ -136,13 +136,11 @@ final class ZoneWorker implements ZoneBenchmark.Calls {
             .filter(event -> event.stream().endsWith(id))
             .runWith(Sink.queue(), store().system());
     try {
-      return series.of(
-          i ->
-              streams(Use.APPEND)
-                  .append(id, i, EVENT)
-                  .thenCompose(appended -> events.pull())
-                  .thenAccept(
-                      event -> Use.requireEvents(id, event.orElseThrow().version(), i + 1L)));
+      return series.of(i ->
+          streams(Use.APPEND)
+              .append(id, i, EVENT)
+              .thenCompose(appended -> events.pull())
+              .thenAccept(event -> Use.requireEvents(id, event.orElseThrow().version(), i + 1L)));
     } finally {
       events.cancel();
     }

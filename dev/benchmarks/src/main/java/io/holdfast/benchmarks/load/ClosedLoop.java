@@ -53,16 +53,15 @@ public final class ClosedLoop {
     long sentNanos = System.nanoTime();
     requests
         .send(place)
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure != null) {
-                end.completeExceptionally(failure);
-              } else if (recorder.record(System.nanoTime() - sentNanos)) {
-                sendNext(requests, place, recorder, end);
-              } else {
-                end.complete(null);
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          if (failure != null) {
+            end.completeExceptionally(failure);
+          } else if (recorder.record(System.nanoTime() - sentNanos)) {
+            sendNext(requests, place, recorder, end);
+          } else {
+            end.complete(null);
+          }
+        });
   }
 
   /**
@@ -82,11 +81,10 @@ public final class ClosedLoop {
       acquire(free, 1, failed);
       request
           .apply(i)
-          .whenComplete(
-              (answer, failure) -> {
-                failed.compareAndSet(null, failure);
-                free.release();
-              });
+          .whenComplete((answer, failure) -> {
+            failed.compareAndSet(null, failure);
+            free.release();
+          });
     }
     acquire(free, inFlight, failed);
   }

@@ -69,15 +69,14 @@ public final class OpenLoop {
       waitUntil(due, 0);
       request
           .send(i, due)
-          .whenComplete(
-              (answer, failure) -> {
-                if (failure == null) {
-                  answers.record(System.nanoTime() - due);
-                  acknowledged.advance();
-                } else {
-                  acknowledged.fail(failure);
-                }
-              });
+          .whenComplete((answer, failure) -> {
+            if (failure == null) {
+              answers.record(System.nanoTime() - due);
+              acknowledged.advance();
+            } else {
+              acknowledged.fail(failure);
+            }
+          });
     }
     acknowledged.await("acknowledged");
     return answers.close();

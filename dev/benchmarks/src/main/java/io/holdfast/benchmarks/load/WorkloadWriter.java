@@ -68,19 +68,17 @@ public final class WorkloadWriter {
     String id = prefix + stream;
     streams
         .append(id, version - 1, List.of(workload.event(stream, version)))
-        .thenRun(
-            () -> {
-              if (version == workload.length(stream)) {
-                streams.stop(id);
-              }
-              progress.advance();
-              sendNext(stream);
-            })
-        .exceptionally(
-            failure -> {
-              progress.fail(failure);
-              return null;
-            });
+        .thenRun(() -> {
+          if (version == workload.length(stream)) {
+            streams.stop(id);
+          }
+          progress.advance();
+          sendNext(stream);
+        })
+        .exceptionally(failure -> {
+          progress.fail(failure);
+          return null;
+        });
   }
 
   private int nextIdleStream() {

@@ -46,20 +46,17 @@ public final class Results {
    */
   public void writeJson(Path file, Map<String, Object> run) throws IOException {
     List<Map<String, Object>> figures = new ArrayList<>();
-    scenarios.forEach(
-        (scenario, variants) ->
-            variants.forEach(
-                (variant, rows) ->
-                    rows.forEach(
-                        (name, values) -> {
-                          Map<String, Object> figure = new LinkedHashMap<>();
-                          figure.put("scenario", scenario);
-                          figure.put("figure", name);
-                          figure.put("variant", variant);
-                          figure.put("median", Statistics.median(values));
-                          figure.put("rounds", values);
-                          figures.add(figure);
-                        })));
+    scenarios.forEach((scenario, variants) ->
+        variants.forEach((variant, rows) ->
+            rows.forEach((name, values) -> {
+              Map<String, Object> figure = new LinkedHashMap<>();
+              figure.put("scenario", scenario);
+              figure.put("figure", name);
+              figure.put("variant", variant);
+              figure.put("median", Statistics.median(values));
+              figure.put("rounds", values);
+              figures.add(figure);
+            })));
     Map<String, Object> all = new LinkedHashMap<>(run);
     all.put("java", System.getProperty("java.vm.version"));
     all.put("processors", Runtime.getRuntime().availableProcessors());

@@ -24,20 +24,16 @@ public final class Tables {
     StringBuilder text = new StringBuilder();
     results
         .scenarios()
-        .forEach(
-            (scenario, variants) -> {
-              Set<String> figures = figuresOf(variants);
-              text.append(scenario).append(System.lineSeparator());
-              text.append(pad("", 2 + NAME_WIDTH)).append(aligned(figures, figures));
-              rows(variants, figures)
-                  .forEach(
-                      (name, cells) -> {
-                        text.append("  ")
-                            .append(pad(name, NAME_WIDTH))
-                            .append(aligned(cells, figures));
-                      });
-              text.append(System.lineSeparator());
-            });
+        .forEach((scenario, variants) -> {
+          Set<String> figures = figuresOf(variants);
+          text.append(scenario).append(System.lineSeparator());
+          text.append(pad("", 2 + NAME_WIDTH)).append(aligned(figures, figures));
+          rows(variants, figures)
+              .forEach((name, cells) -> {
+                text.append("  ").append(pad(name, NAME_WIDTH)).append(aligned(cells, figures));
+              });
+          text.append(System.lineSeparator());
+        });
     return text.toString();
   }
 
@@ -59,12 +55,11 @@ public final class Tables {
     figures.forEach(figure -> text.append(" %s |".formatted(figure)));
     text.append("\n|---|").append("---:|".repeat(figures.size())).append('\n');
     rows(variants, figures)
-        .forEach(
-            (name, cells) -> {
-              text.append("| %s |".formatted(name));
-              cells.forEach(cell -> text.append(" %s |".formatted(cell)));
-              text.append('\n');
-            });
+        .forEach((name, cells) -> {
+          text.append("| %s |".formatted(name));
+          cells.forEach(cell -> text.append(" %s |".formatted(cell)));
+          text.append('\n');
+        });
     return text.toString();
   }
 
@@ -78,29 +73,26 @@ public final class Tables {
   private static Map<String, List<String>> rows(
       Map<String, Map<String, List<Double>>> variants, Set<String> figures) {
     Map<String, List<String>> rows = new LinkedHashMap<>();
-    variants.forEach(
-        (variant, values) ->
-            rows.put(
-                variant,
-                figures.stream()
-                    .map(figure -> median(values.getOrDefault(figure, List.of())))
-                    .toList()));
+    variants.forEach((variant, values) ->
+        rows.put(
+            variant,
+            figures.stream()
+                .map(figure -> median(values.getOrDefault(figure, List.of())))
+                .toList()));
     String first = variants.keySet().iterator().next();
     Map<String, List<Double>> own = variants.getOrDefault(first, Map.of());
-    variants.forEach(
-        (variant, values) -> {
-          if (!variant.equals(first)) {
-            rows.put(
-                first + " : " + variant,
-                figures.stream()
-                    .map(
-                        figure ->
-                            ratio(
-                                own.getOrDefault(figure, List.of()),
-                                values.getOrDefault(figure, List.of())))
-                    .toList());
-          }
-        });
+    variants.forEach((variant, values) -> {
+      if (!variant.equals(first)) {
+        rows.put(
+            first + " : " + variant,
+            figures.stream()
+                .map(figure ->
+                    ratio(
+                        own.getOrDefault(figure, List.of()),
+                        values.getOrDefault(figure, List.of())))
+                .toList());
+      }
+    });
     return rows;
   }
 

@@ -64,13 +64,12 @@ datastax-java-driver.advanced.protocol { version = V4, compression = none }
     Map<Short, Frame> requests = new ConcurrentHashMap<>();
     return new TcpRelay.Connection(
         pump(request -> requests.put(request.stream(), request)),
-        pump(
-            answer -> {
-              Frame request = requests.remove(answer.stream());
-              if (request != null && answer.opcode() == RESULT) {
-                answered(request, answer);
-              }
-            }));
+        pump(answer -> {
+          Frame request = requests.remove(answer.stream());
+          if (request != null && answer.opcode() == RESULT) {
+            answered(request, answer);
+          }
+        }));
   }
 
   private void answered(Frame request, Frame answer) {

@@ -169,12 +169,11 @@ final class FormerWriters implements AutoCloseable {
 
   private static CompletionStage<Void> write(WriterSystem node, String id) {
     return OneWrite.start(node, id, JOURNAL)
-        .thenAccept(
-            stored -> {
-              if (!stored) {
-                throw new IllegalStateException("the write to '%s' has failed".formatted(id));
-              }
-            });
+        .thenAccept(stored -> {
+          if (!stored) {
+            throw new IllegalStateException("the write to '%s' has failed".formatted(id));
+          }
+        });
   }
 
   /** Adds writers after the first one, which were last heard of an hour ago. */

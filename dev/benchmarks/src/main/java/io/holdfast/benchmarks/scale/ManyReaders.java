@@ -164,10 +164,10 @@ final class ManyReaders implements AutoCloseable {
                   + RequestCount.SETTING
                   + settings
                   + """
- pekko.loglevel = ERROR
- pekko.cluster.failure-detector.acceptable-heartbeat-pause = 60 s
- holdfast.event-store { append-timeout = 60 s, passivate-after = 0 }
- """);
+                  pekko.loglevel = ERROR
+                  pekko.cluster.failure-detector.acceptable-heartbeat-pause = 60 s
+                  holdfast.event-store { append-timeout = 60 s, passivate-after = 0 }
+                  """);
       nodes.add(node);
       Cluster.get(node.system())
           .manager()

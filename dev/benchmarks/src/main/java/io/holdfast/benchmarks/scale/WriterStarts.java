@@ -31,9 +31,8 @@ final class WriterStarts implements ScaleCase {
         String name = writers + " writers at once on three replicas: ";
         try (WriterSystem node = HoldfastNode.start(cassandra, KEYSPACE, journals(writers))) {
           IntStream.range(0, writers)
-              .forEach(
-                  i ->
-                      Persistence.get(node.system()).journalFor(journal(i), ConfigFactory.empty()));
+              .forEach(i ->
+                  Persistence.get(node.system()).journalFor(journal(i), ConfigFactory.empty()));
           long began = System.nanoTime();
           List<CompletableFuture<Boolean>> writes =
               IntStream.range(0, writers)

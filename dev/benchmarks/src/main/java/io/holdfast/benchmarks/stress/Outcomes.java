@@ -29,12 +29,11 @@ final class Outcomes {
   /** Counts a request that has just been sent, if it fails or takes over a second. */
   CompletionStage<?> countIfLate(String outcome, CompletionStage<?> request) {
     long sent = System.nanoTime();
-    return request.whenComplete(
-        (answer, failure) -> {
-          if (failure != null || System.nanoTime() - sent > LATE_NANOS) {
-            count(outcome);
-          }
-        });
+    return request.whenComplete((answer, failure) -> {
+      if (failure != null || System.nanoTime() - sent > LATE_NANOS) {
+        count(outcome);
+      }
+    });
   }
 
   Figures figures(long requests) {

@@ -106,12 +106,11 @@ final class StressWorker implements StressCommand.Calls {
           }
           return CompletableFuture.allOf(
               late.countIfLate(LATE, late.countIfLate(kind, within(ANSWER_SECONDS, answer)))
-                  .whenComplete(
-                      (done, failure) -> {
-                        if (failure != null) {
-                          late.count("failed");
-                        }
-                      })
+                  .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                      late.count("failed");
+                    }
+                  })
                   .toCompletableFuture(),
               late.countIfLate(
                       "late deliveries",
@@ -177,9 +176,8 @@ final class StressWorker implements StressCommand.Calls {
         i ->
             append
                 .apply(i)
-                .whenComplete(
-                    (done, failure) ->
-                        outcomes.count(failure == null ? "appended" : Refusal.of(failure))));
+                .whenComplete((done, failure) ->
+                    outcomes.count(failure == null ? "appended" : Refusal.of(failure))));
     return outcomes.figures(appends).with("seconds", (System.nanoTime() - began) / 1e9);
   }
 

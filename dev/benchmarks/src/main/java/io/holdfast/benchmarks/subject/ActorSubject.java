@@ -53,9 +53,8 @@ final class ActorSubject implements Subject {
       return;
     }
     Map<String, ActorRef<EventWriter.Write>> writers = new LinkedHashMap<>();
-    stored.store(
-        (id, events) ->
-            write(writers.computeIfAbsent(id, absent -> system.writer(id, Set.of())), events));
+    stored.store((id, events) ->
+        write(writers.computeIfAbsent(id, absent -> system.writer(id, Set.of())), events));
     stop(new ArrayList<>(writers.values()));
   }
 

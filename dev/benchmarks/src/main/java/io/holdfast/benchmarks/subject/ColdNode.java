@@ -73,11 +73,10 @@ public final class ColdNode implements AutoCloseable {
               delivered.advance();
             },
             store.system())
-        .exceptionally(
-            failure -> {
-              delivered.fail(failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          delivered.fail(failure);
+          return null;
+        });
     return end;
   }
 

@@ -199,14 +199,12 @@ public final class EventStoreSubject implements Subject, Appends.Streams {
   CompletionStage<Long> readFrom(String stream, long version) {
     return store
         .readStream(stream, ReadStreamOptions.all().fromVersion(version))
-        .thenCompose(
-            read -> {
-              long found = read.events().size();
-              return read.continueFrom().isPresent()
-                  ? readFrom(stream, read.continueFrom().getAsLong())
-                      .thenApply(more -> found + more)
-                  : CompletableFuture.completedFuture(found);
-            });
+        .thenCompose(read -> {
+          long found = read.events().size();
+          return read.continueFrom().isPresent()
+              ? readFrom(stream, read.continueFrom().getAsLong()).thenApply(more -> found + more)
+              : CompletableFuture.completedFuture(found);
+        });
   }
 
   @Override

@@ -105,10 +105,8 @@ public final class HoldfastJobStore implements JobStore {
     FeedOffset now = Blocking.await(store.findOffset(FeedOffset.now()));
     int slices = FeedFilter.NUMBER_OF_SLICES;
     return IntStream.range(0, subscribers)
-        .mapToObj(
-            i ->
-                FeedFilter.all()
-                    .slices(i * slices / subscribers, (i + 1) * slices / subscribers - 1))
+        .mapToObj(i ->
+            FeedFilter.all().slices(i * slices / subscribers, (i + 1) * slices / subscribers - 1))
         .map(share -> delivered(store.subscribeAll(share, now)))
         .toList();
   }

@@ -37,10 +37,10 @@ public final class HoldfastNode {
             cassandra,
             keyspace,
             """
-        holdfast.cassandra.keyspace = "%s"
-        holdfast.cassandra.schema.replication { class = NetworkTopologyStrategy, %s = %s }
-        pekko.persistence.journal.plugin = "holdfast.journal"
-        """
+            holdfast.cassandra.keyspace = "%s"
+            holdfast.cassandra.schema.replication { class = NetworkTopologyStrategy, %s = %s }
+            pekko.persistence.journal.plugin = "holdfast.journal"
+            """
                     .formatted(keyspace, cassandra.datacenter(), cassandra.replicas())
                 + settings);
     awaitTables(node);

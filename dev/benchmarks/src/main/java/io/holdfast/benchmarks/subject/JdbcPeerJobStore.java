@@ -35,23 +35,23 @@ public final class JdbcPeerJobStore extends PeerJobStore {
                 + String.format(
                     Locale.ROOT,
                     """
-                pekko.persistence.journal.plugin = "jdbc-journal"
-                pekko-persistence-jdbc.shared-databases.slick {
-                  profile = "slick.jdbc.PostgresProfile$"
-                  db.driver = "org.postgresql.Driver"
-                  db.url = %1$s
-                  db.connectionInitSql = "SET search_path = %2$s; SET synchronous_commit = %3$s"
-                }
-                jdbc-journal.use-shared-db = slick
-                jdbc-read-journal {
-                  use-shared-db = slick
-                  refresh-interval = %4$d ms
-                  # The page size of the Cassandra driver.
-                  max-buffer-size = "5000"
-                  # A gap in the offsets is awaited for 10 s, as by default.
-                  journal-sequence-retrieval { query-delay = %4$d ms, max-tries = 100 }
-                }
-                """,
+                    pekko.persistence.journal.plugin = "jdbc-journal"
+                    pekko-persistence-jdbc.shared-databases.slick {
+                      profile = "slick.jdbc.PostgresProfile$"
+                      db.driver = "org.postgresql.Driver"
+                      db.url = %1$s
+                      db.connectionInitSql = "SET search_path = %2$s; SET synchronous_commit = %3$s"
+                    }
+                    jdbc-journal.use-shared-db = slick
+                    jdbc-read-journal {
+                      use-shared-db = slick
+                      refresh-interval = %4$d ms
+                      # The page size of the Cassandra driver.
+                      max-buffer-size = "5000"
+                      # A gap in the offsets is awaited for 10 s, as by default.
+                      journal-sequence-retrieval { query-delay = %4$d ms, max-tries = 100 }
+                    }
+                    """,
                     ConfigUtil.quoteString(url),
                     schema.name(),
                     sync == Sync.DURABLE ? "on" : "off",

@@ -81,12 +81,11 @@ public abstract class PeerJobStore implements JobStore {
   }
 
   static Source<Delivered, NotUsed> delivered(Source<EventEnvelope, NotUsed> events) {
-    return events.map(
-        envelope ->
-            new Delivered(
-                envelope.persistenceId(),
-                envelope.sequenceNr(),
-                ((StreamEvent) envelope.event()).type()));
+    return events.map(envelope ->
+        new Delivered(
+            envelope.persistenceId(),
+            envelope.sequenceNr(),
+            ((StreamEvent) envelope.event()).type()));
   }
 
   @Override

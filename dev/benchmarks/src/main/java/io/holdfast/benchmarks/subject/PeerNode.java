@@ -53,30 +53,30 @@ public final class PeerNode {
         String.format(
                 Locale.ROOT,
                 """
-        pekko.persistence.journal.plugin = "pekko.persistence.cassandra.journal"
-        # The driver's default of 2 s is too short for a Cassandra that has just started.
-        datastax-java-driver.basic.request.timeout = 30 s
-        pekko.persistence.cassandra {
-          journal {
-            keyspace = "%1$s"
-            replication-factor = %3$d
-            keyspace-autocreate = true
-            tables-autocreate = true
-            # The first requests wait until the tables are created. Nothing here retries them.
-            circuit-breaker.call-timeout = 60 s
-            recovery-event-timeout = 60 s
-          }
-          snapshot {
-            keyspace = "%1$s"
-            replication-factor = %3$d
-            keyspace-autocreate = true
-            tables-autocreate = true
-            circuit-breaker.call-timeout = 60 s
-          }
-          events-by-tag.scanning-flush-interval = %4$d s
-          events-by-tag.first-time-bucket = "%2$s"
-        }
-        """,
+                pekko.persistence.journal.plugin = "pekko.persistence.cassandra.journal"
+                # The driver's default of 2 s is too short for a Cassandra that has just started.
+                datastax-java-driver.basic.request.timeout = 30 s
+                pekko.persistence.cassandra {
+                  journal {
+                    keyspace = "%1$s"
+                    replication-factor = %3$d
+                    keyspace-autocreate = true
+                    tables-autocreate = true
+                    # The first requests wait until the tables are created. Nothing here retries them.
+                    circuit-breaker.call-timeout = 60 s
+                    recovery-event-timeout = 60 s
+                  }
+                  snapshot {
+                    keyspace = "%1$s"
+                    replication-factor = %3$d
+                    keyspace-autocreate = true
+                    tables-autocreate = true
+                    circuit-breaker.call-timeout = 60 s
+                  }
+                  events-by-tag.scanning-flush-interval = %4$d s
+                  events-by-tag.first-time-bucket = "%2$s"
+                }
+                """,
                 keyspace,
                 BUCKET.format(ZonedDateTime.now(ZoneOffset.UTC)),
                 cassandra.replicas(),

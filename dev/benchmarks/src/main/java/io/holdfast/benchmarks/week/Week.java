@@ -146,12 +146,11 @@ final class Week implements AutoCloseable {
     for (int i = 0; i < 3; i++) {
       Node node = launchApplication();
       applications.add(node);
-      starts.add(
-          () -> {
-            node.calls().getReady(true);
-            node.calls().steady(true);
-            return true;
-          });
+      starts.add(() -> {
+        node.calls().getReady(true);
+        node.calls().steady(true);
+        return true;
+      });
     }
     for (Future<Boolean> start : threads.invokeAll(starts)) {
       start.get();

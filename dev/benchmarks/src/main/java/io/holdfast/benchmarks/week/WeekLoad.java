@@ -134,13 +134,12 @@ final class WeekLoad implements WeekCaller {
   private void sendUntil(Kind kind, long due, long end) {
     var unused =
         send(kind, due)
-            .thenRun(
-                () -> {
-                  long now = System.currentTimeMillis();
-                  if (now < end) {
-                    sender.execute(() -> sendUntil(kind, now, end));
-                  }
-                });
+            .thenRun(() -> {
+              long now = System.currentTimeMillis();
+              if (now < end) {
+                sender.execute(() -> sendUntil(kind, now, end));
+              }
+            });
   }
 
   private CompletableFuture<Boolean> send(Kind kind, long due) {
@@ -163,11 +162,10 @@ final class WeekLoad implements WeekCaller {
         .toCompletableFuture()
         .copy()
         .orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS)
-        .handle(
-            (answer, failure) -> {
-              write(kind, due, failure == null ? null : describe(failure), sent.events());
-              return failure == null;
-            });
+        .handle((answer, failure) -> {
+          write(kind, due, failure == null ? null : describe(failure), sent.events());
+          return failure == null;
+        });
   }
 
   void write(Kind kind, long at, @Nullable String failure, List<String> names) {

@@ -51,11 +51,10 @@ final class WeekReport {
     this.found = found;
     List<WeekEntry> sorted =
         entries.stream().sorted(Comparator.comparingLong(WeekEntry::at)).toList();
-    beginnings.forEach(
-        (from, event) -> {
-          long to = requireNonNullElse(beginnings.higherKey(from), Long.MAX_VALUE);
-          byEvent.put(event, sorted.stream().filter(e -> e.at() >= from && e.at() < to).toList());
-        });
+    beginnings.forEach((from, event) -> {
+      long to = requireNonNullElse(beginnings.higherKey(from), Long.MAX_VALUE);
+      byEvent.put(event, sorted.stream().filter(e -> e.at() >= from && e.at() < to).toList());
+    });
     entries.stream()
         .filter(entry -> entry.kind() == Kind.DELIVERY)
         .forEach(entry -> delivered.addAll(entry.events()));
@@ -189,19 +188,18 @@ final class WeekReport {
     for (WeekEvent event : byEvent.keySet()) {
       of(event, subject)
           .filter(isSlow(event).or(entry -> entry.failure() != null))
-          .forEach(
-              entry ->
-                  lines.add(
-                      String.format(
-                          Locale.ROOT,
-                          "%s %s %s %s %.2f s %s: %s",
-                          time(entry.at()),
-                          event,
-                          entry.kind(),
-                          entry.node(),
-                          entry.millis() / 1e3,
-                          entry.events(),
-                          requireNonNullElse(entry.failure(), "slow"))));
+          .forEach(entry ->
+              lines.add(
+                  String.format(
+                      Locale.ROOT,
+                      "%s %s %s %s %.2f s %s: %s",
+                      time(entry.at()),
+                      event,
+                      entry.kind(),
+                      entry.node(),
+                      entry.millis() / 1e3,
+                      entry.events(),
+                      requireNonNullElse(entry.failure(), "slow"))));
     }
     return lines;
   }

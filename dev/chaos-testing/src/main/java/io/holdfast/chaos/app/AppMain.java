@@ -149,14 +149,13 @@ public final class AppMain {
   private void awaitReady(EventStore started) {
     started
         .ready()
-        .whenComplete(
-            (ready, failure) -> {
-              if (failure == null) {
-                say(new Reply.Joined());
-              } else {
-                awaitReady(started);
-              }
-            });
+        .whenComplete((ready, failure) -> {
+          if (failure == null) {
+            say(new Reply.Joined());
+          } else {
+            awaitReady(started);
+          }
+        });
   }
 
   private CompletionStage<Outcome> perform(Operation operation) {
@@ -215,13 +214,10 @@ public final class AppMain {
         .currentEventsByPersistenceId(read.stream(), read.from(), read.to())
         .map(envelope -> new Event(envelope.sequenceNr(), (String) envelope.event()))
         .runWith(Sink.seq(), system)
-        .thenApply(
-            events ->
-                Outcome.ok(
-                    new Result.Events(
-                        events.isEmpty() ? -1 : events.get(events.size() - 1).version(),
-                        0,
-                        events)))
+        .thenApply(events ->
+            Outcome.ok(
+                new Result.Events(
+                    events.isEmpty() ? -1 : events.get(events.size() - 1).version(), 0, events)))
         .exceptionally(failure -> new Outcome.Unavailable(failure.toString()));
   }
 

@@ -78,14 +78,13 @@ public final class FailingSubscription {
             () ->
                 subscription
                     .replayParked()
-                    .whenComplete(
-                        (replayed, failure) -> {
-                          LOG.info(
-                              "Replay of {}: {}",
-                              NAME,
-                              failure == null ? replayed : failure.toString());
-                          replayLater(system, subscription);
-                        }),
+                    .whenComplete((replayed, failure) -> {
+                      LOG.info(
+                          "Replay of {}: {}",
+                          NAME,
+                          failure == null ? replayed : failure.toString());
+                      replayLater(system, subscription);
+                    }),
             system.executionContext());
   }
 }

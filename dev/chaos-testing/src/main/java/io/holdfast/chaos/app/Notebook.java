@@ -138,13 +138,11 @@ final class Notebook extends EventSourcedBehavior<Notebook.Command, String, Note
     List<String> ids = note.persist().ids();
     return Effect()
         .persist(ids)
-        .thenRun(
-            (State after) -> {
-              note.answer()
-                  .complete(
-                      Outcome.ok(new Result.Appended(stands + 1, stands + ids.size(), false)));
-              note.whenDone().tell(new Done());
-            });
+        .thenRun((State after) -> {
+          note.answer()
+              .complete(Outcome.ok(new Result.Appended(stands + 1, stands + ids.size(), false)));
+          note.whenDone().tell(new Done());
+        });
   }
 
   @Override

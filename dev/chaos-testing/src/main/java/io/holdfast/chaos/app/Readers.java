@@ -37,18 +37,17 @@ record Readers(
         .groupedWithin(MOST_ITEMS, LINGER)
         .mapAsync(1, group -> deliver(consumer, group))
         .runFold(0L, (sum, count) -> sum + count, system)
-        .whenComplete(
-            (count, failure) -> {
-              if (failure != null) {
-                system.log().warn("{} has failed: {}", follow, failure.toString());
-                if (isExpiry(failure)) {
-                  deliveries.expired(consumer);
-                }
-              } else if (follow.reading() == Request.Reading.REBUILD && count < follow.limit()) {
-                output.accept(new Reply.Finished(consumer));
-              }
-              output.accept(new Reply.FollowEnded(consumer, String.valueOf(failure)));
-            });
+        .whenComplete((count, failure) -> {
+          if (failure != null) {
+            system.log().warn("{} has failed: {}", follow, failure.toString());
+            if (isExpiry(failure)) {
+              deliveries.expired(consumer);
+            }
+          } else if (follow.reading() == Request.Reading.REBUILD && count < follow.limit()) {
+            output.accept(new Reply.Finished(consumer));
+          }
+          output.accept(new Reply.FollowEnded(consumer, String.valueOf(failure)));
+        });
   }
 
   private static boolean isExpiry(@Nullable Throwable failure) {

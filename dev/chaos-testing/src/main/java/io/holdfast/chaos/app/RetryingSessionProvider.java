@@ -34,11 +34,10 @@ public final class RetryingSessionProvider extends DefaultSessionProvider {
 
   private CompletionStage<CqlSession> attempt(ExecutionContext executor) {
     return FutureConverters.asJava(super.connect(executor))
-        .whenComplete(
-            (session, failure) -> {
-              if (failure != null) {
-                system.log().warning("No session for offsets yet: {}", failure);
-              }
-            });
+        .whenComplete((session, failure) -> {
+          if (failure != null) {
+            system.log().warning("No session for offsets yet: {}", failure);
+          }
+        });
   }
 }

@@ -93,11 +93,10 @@ final class Sales {
       return (command.once()
               ? service.tryHandleOnce(stream, command.id(), command)
               : service.tryHandle(stream, command))
-          .thenApply(
-              result ->
-                  result instanceof CommandResult.Refused<?> refused
-                      ? failed(refused.reason())
-                      : accepted(result.orThrow()));
+          .thenApply(result ->
+              result instanceof CommandResult.Refused<?> refused
+                  ? failed(refused.reason())
+                  : accepted(result.orThrow()));
     }
     return (command.once()
             ? service.handleOnce(stream, command.id(), command)
@@ -127,13 +126,12 @@ final class Sales {
   private CompletionStage<Outcome> ledger(String stream, long from, List<Stock.Entry> entries) {
     return store
         .readStream(stream, ReadStreamOptions.all().fromVersion(from))
-        .thenCompose(
-            page -> {
-              page.events().forEach(event -> entries.add(entry(event)));
-              return page.continueFrom().isPresent()
-                  ? ledger(stream, page.continueFrom().getAsLong(), entries)
-                  : CompletableFuture.completedFuture(Outcome.ok(new Result.Ledger(entries)));
-            });
+        .thenCompose(page -> {
+          page.events().forEach(event -> entries.add(entry(event)));
+          return page.continueFrom().isPresent()
+              ? ledger(stream, page.continueFrom().getAsLong(), entries)
+              : CompletableFuture.completedFuture(Outcome.ok(new Result.Ledger(entries)));
+        });
   }
 
   private static Stock.Entry entry(StreamDomainEvent<?> event) {

@@ -42,11 +42,8 @@ final class States {
           put.value().isEmpty()
               ? store.deleteObject(put.stream(), put.revision())
               : store.upsertObject(put.stream(), put.revision(), put.value(), "");
-      return write.handle(
-          (done, failure) ->
-              failure == null
-                  ? Outcome.ok(new Result.Stored())
-                  : failed(put, Stages.unwrap(failure)));
+      return write.handle((done, failure) ->
+          failure == null ? Outcome.ok(new Result.Stored()) : failed(put, Stages.unwrap(failure)));
     }
     return store
         .getObject(operation.stream())

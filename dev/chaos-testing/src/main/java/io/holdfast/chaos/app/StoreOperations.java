@@ -142,11 +142,10 @@ final class StoreOperations {
                     .toList())
             .withExpectedVersion(expected);
     return ids.during(append.ids(), () -> store.tryAppend(input))
-        .thenApply(
-            outcome ->
-                outcome instanceof AppendOutcome.Stored stored
-                    ? appended(stored)
-                    : failed(outcome.failure().orElseThrow()));
+        .thenApply(outcome ->
+            outcome instanceof AppendOutcome.Stored stored
+                ? appended(stored)
+                : failed(outcome.failure().orElseThrow()));
   }
 
   private static EventQuery query(List<List<String>> anyOf) {

@@ -30,11 +30,10 @@ final class Transfers {
     AppendToStreams input = new AppendToStreams(batches(all), checks(all));
     List<String> allIds = all.parts().stream().flatMap(part -> part.ids().stream()).toList();
     return ids.during(allIds, () -> store.tryAppendAll(input))
-        .thenApply(
-            outcome ->
-                outcome instanceof AppendAllOutcome.Stored stored
-                    ? appended(all, stored.streams())
-                    : refused(outcome));
+        .thenApply(outcome ->
+            outcome instanceof AppendAllOutcome.Stored stored
+                ? appended(all, stored.streams())
+                : refused(outcome));
   }
 
   private static List<AppendBatchInput> batches(Operation.AppendAll all) {
@@ -91,15 +90,14 @@ final class Transfers {
   static CompletionStage<Outcome> balance(EventStore store, String stream) {
     return store
         .readStream(stream)
-        .thenApply(
-            read ->
-                read.continueFrom().isPresent()
-                    ? new Outcome.Unavailable("the stream is too long to be added up")
-                    : Outcome.ok(
-                        new Result.Balance(
-                            read.events().stream()
-                                .filter(event -> event.type().equals(MOVED))
-                                .mapToLong(event -> ((JsonNode) event.payload()).longValue())
-                                .sum())));
+        .thenApply(read ->
+            read.continueFrom().isPresent()
+                ? new Outcome.Unavailable("the stream is too long to be added up")
+                : Outcome.ok(
+                    new Result.Balance(
+                        read.events().stream()
+                            .filter(event -> event.type().equals(MOVED))
+                            .mapToLong(event -> ((JsonNode) event.payload()).longValue())
+                            .sum())));
   }
 }

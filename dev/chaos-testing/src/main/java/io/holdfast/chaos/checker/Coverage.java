@@ -44,11 +44,10 @@ public final class Coverage {
         "kept deletions expired",
         history
             .observed(Observation.Erased.class)
-            .mapToLong(
-                erased ->
-                    deletions(history.stream(erased.stream())).stream()
-                        .filter(one -> one.value() <= erased.to())
-                        .count())
+            .mapToLong(erased ->
+                deletions(history.stream(erased.stream())).stream()
+                    .filter(one -> one.value() <= erased.to())
+                    .count())
             .sum());
     counts.put(
         "state revisions stored",
@@ -110,10 +109,9 @@ public final class Coverage {
     List<Claim> deletions = deletions(stream);
     return stream.deliveries().values().stream()
         .flatMap(List::stream)
-        .filter(
-            event ->
-                deletions.stream()
-                    .anyMatch(one -> event.version() <= one.value() && one.at() < event.at()))
+        .filter(event ->
+            deletions.stream()
+                .anyMatch(one -> event.version() <= one.value() && one.at() < event.at()))
         .count();
   }
 }

@@ -30,12 +30,11 @@ final class ObservationCheck {
     model.history().deliveries().values().stream()
         .flatMap(List::stream)
         .filter(one -> one.version() <= to && one.consumer().starts().get(0).at() > at)
-        .forEach(
-            one ->
-                model.findings.add(
-                    ViolationKind.DELETED_BUT_READ,
-                    one.text() + ", which was erased before it began",
-                    one));
+        .forEach(one ->
+            model.findings.add(
+                ViolationKind.DELETED_BUT_READ,
+                one.text() + ", which was erased before it began",
+                one));
   }
 
   /** These violations name a log or an application instead of a stream, and have no evidence. */
@@ -45,14 +44,13 @@ final class ObservationCheck {
             history
                 .observed(Observation.Stop.class)
                 .filter(stop -> !stop.inTime())
-                .map(
-                    stop ->
-                        new Violation(
-                            ViolationKind.STOP_HANGS,
-                            stop.application(),
-                            "the run had to kill it",
-                            List.of(),
-                            1)))
+                .map(stop ->
+                    new Violation(
+                        ViolationKind.STOP_HANGS,
+                        stop.application(),
+                        "the run had to kill it",
+                        List.of(),
+                        1)))
         .toList();
   }
 

@@ -24,9 +24,8 @@ final class RepeatCheck {
       Delivered next = deliveries.get(i);
       if (next.version() <= before.version()
           && reader.starts().stream()
-              .noneMatch(
-                  start ->
-                      before.ordinal() <= start.ordinal() && start.ordinal() < next.ordinal())) {
+              .noneMatch(start ->
+                  before.ordinal() <= start.ordinal() && start.ordinal() < next.ordinal())) {
         findings.add(
             ViolationKind.DELIVERY_REPEATED,
             "%s after version %s, without a new start".formatted(next.text(), before.version()),

@@ -31,11 +31,10 @@ public record Report(
     Map<String, Map<String, Long>> operations = new TreeMap<>();
     history
         .operations()
-        .forEach(
-            op ->
-                operations
-                    .computeIfAbsent(op.kind(), kind -> new TreeMap<>())
-                    .merge(op.outcomeKind(), 1L, Long::sum));
+        .forEach(op ->
+            operations
+                .computeIfAbsent(op.kind(), kind -> new TreeMap<>())
+                .merge(op.outcomeKind(), 1L, Long::sum));
     Map<String, Long> deliveries = new TreeMap<>();
     List<String> notices = new ArrayList<>();
     if (history.cutOff()) {
@@ -90,16 +89,15 @@ public record Report(
     List<StreamHistory> streams = history.streams().stream().filter(lacks).toList();
     return streams.stream()
         .findFirst()
-        .map(
-            example ->
-                String.format(
-                    Locale.ROOT,
-                    "%,d of %,d streams have no last %s, such as '%s': whether %s could not be checked.",
-                    streams.size(),
-                    history.streams().size(),
-                    what,
-                    example.id(),
-                    property));
+        .map(example ->
+            String.format(
+                Locale.ROOT,
+                "%,d of %,d streams have no last %s, such as '%s': whether %s could not be checked.",
+                streams.size(),
+                history.streams().size(),
+                what,
+                example.id(),
+                property));
   }
 
   /** How many operations there are, or how many with an outcome such as {@code ok}. */

@@ -48,13 +48,11 @@ public final class StreamHistory {
   /** Whether the last read has come to the end of the stream. */
   boolean hasLastRead() {
     return ops.stream()
-        .anyMatch(
-            op ->
-                op.isLastRead()
-                    && (op.result() instanceof Result.State
-                        || op.result() instanceof Result.Ledger
-                        || (op.result() instanceof Result.Events page
-                            && page.continueFrom() == 0)));
+        .anyMatch(op ->
+            op.isLastRead()
+                && (op.result() instanceof Result.State
+                    || op.result() instanceof Result.Ledger
+                    || (op.result() instanceof Result.Events page && page.continueFrom() == 0)));
   }
 
   /** Whether there are operations of that kind, and the last one has no result. */

@@ -59,30 +59,28 @@ final class AppLinks implements AutoCloseable {
             .collect(Collectors.joining(", "));
     String translated =
         IntStream.range(0, replicas.size())
-            .mapToObj(
-                i ->
-                    "\"%s/32\" = \"127.0.0.1:%s\""
-                        .formatted(
-                            replicas.get(i).getAddress().getHostAddress(),
-                            toReplicas.get(i).port()))
+            .mapToObj(i ->
+                "\"%s/32\" = \"127.0.0.1:%s\""
+                    .formatted(
+                        replicas.get(i).getAddress().getHostAddress(), toReplicas.get(i).port()))
             .collect(Collectors.joining("\n"));
     return """
-        pekko.remote.artery {
-          canonical { hostname = "127.0.0.1", port = %s }
-          bind { hostname = "127.0.0.1", port = %s }
-          advanced.tcp.outbound-client-hostname = "%s"
+    pekko.remote.artery {
+      canonical { hostname = "127.0.0.1", port = %s }
+      bind { hostname = "127.0.0.1", port = %s }
+      advanced.tcp.outbound-client-hostname = "%s"
+    }
+    datastax-java-driver {
+      basic.contact-points = [%s]
+      advanced.address-translator {
+        class = SubnetAddressTranslator
+        resolve-addresses = true
+        subnet-addresses {
+          %s
         }
-        datastax-java-driver {
-          basic.contact-points = [%s]
-          advanced.address-translator {
-            class = SubnetAddressTranslator
-            resolve-addresses = true
-            subnet-addresses {
-              %s
-            }
-          }
-        }
-        """
+      }
+    }
+    """
         .formatted(inbound.port(), port, address(), contactPoints, translated);
   }
 

@@ -170,15 +170,14 @@ final class AppProcess {
     pending.put(number, answer);
     health.requested();
     var unused =
-        answer.whenComplete(
-            (outcome, failure) -> {
-              pending.remove(number);
-              if (failure == null) {
-                health.answered();
-              } else {
-                health.gaveUp();
-              }
-            });
+        answer.whenComplete((outcome, failure) -> {
+          pending.remove(number);
+          if (failure == null) {
+            health.answered();
+          } else {
+            health.gaveUp();
+          }
+        });
     send(new Request.Perform(number, operation));
     if (ended.isDone()) {
       answer.completeExceptionally(hasEnded());

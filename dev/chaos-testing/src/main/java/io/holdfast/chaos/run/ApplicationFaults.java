@@ -95,12 +95,11 @@ final class ApplicationFaults implements Nemesis.Faults {
     } else if (kind == Kind.ROLLING_RESTART) {
       restartInTurn();
     } else if (round % 2 == 0) {
-      nemesis.alone(
-          () -> {
-            // The fault that has just ended may have left a member unreachable.
-            await(applications::areSettled, RECOVERY_NANOS);
-            failOver(kind, random);
-          });
+      nemesis.alone(() -> {
+        // The fault that has just ended may have left a member unreachable.
+        await(applications::areSettled, RECOVERY_NANOS);
+        failOver(kind, random);
+      });
     } else {
       failOver(kind, random);
     }

@@ -133,13 +133,12 @@ final class Applications implements AutoCloseable {
     var unused =
         process
             .ended()
-            .thenRunAsync(
-                () -> {
-                  own.close();
-                  // In this order, there is no moment in which all seem to be of use.
-                  replace(process);
-                  running.remove(process);
-                });
+            .thenRunAsync(() -> {
+              own.close();
+              // In this order, there is no moment in which all seem to be of use.
+              replace(process);
+              running.remove(process);
+            });
     return process;
   }
 

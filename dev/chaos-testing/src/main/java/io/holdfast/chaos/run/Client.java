@@ -112,12 +112,11 @@ abstract class Client {
       Workload workload, String client, AppProcess application, Operation operation) {
     long number = workload.history().invoke(client, operation);
     return ask(application, operation)
-        .thenApply(
-            outcome -> {
-              workload.history().complete(number, outcome);
-              workload.tally().count(operation, outcome);
-              return outcome;
-            });
+        .thenApply(outcome -> {
+          workload.history().complete(number, outcome);
+          workload.tally().count(operation, outcome);
+          return outcome;
+        });
   }
 
   private void pause() throws InterruptedException {
@@ -130,13 +129,12 @@ abstract class Client {
     return application
         .perform(operation)
         .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(
-            failure ->
-                withoutAnswer(
-                    operation,
-                    failure instanceof TimeoutException
-                        ? "no answer from " + application.name()
-                        : failure.toString()));
+        .exceptionally(failure ->
+            withoutAnswer(
+                operation,
+                failure instanceof TimeoutException
+                    ? "no answer from " + application.name()
+                    : failure.toString()));
   }
 
   private static Outcome withoutAnswer(Operation operation, String reason) {

@@ -51,16 +51,15 @@ final class FinalQueries {
         asked.put(stream, Client.ask(application.get(), new Operation.Query(stream)));
       }
       int before = shown.size();
-      asked.forEach(
-          (stream, answer) -> {
-            Outcome outcome = answer.join();
-            outcomes.put(stream, outcome);
-            if (outcome instanceof Outcome.Ok ok && ok.result() instanceof Result.Version last) {
-              shown.put(stream, last.version());
-            } else {
-              left.add(stream);
-            }
-          });
+      asked.forEach((stream, answer) -> {
+        Outcome outcome = answer.join();
+        outcomes.put(stream, outcome);
+        if (outcome instanceof Outcome.Ok ok && ok.result() instanceof Result.Version last) {
+          shown.put(stream, last.version());
+        } else {
+          left.add(stream);
+        }
+      });
       if (shown.size() > before) {
         answeredAt = System.nanoTime();
       } else {
@@ -69,9 +68,8 @@ final class FinalQueries {
       progress.sayIfSilent(String.format(Locale.ROOT, "%,d queries are left", left.size()));
     }
     Outcome unasked = new Outcome.Unavailable("no application was asked in time");
-    numbers.forEach(
-        (stream, number) ->
-            workload.history().complete(number, outcomes.getOrDefault(stream, unasked)));
+    numbers.forEach((stream, number) ->
+        workload.history().complete(number, outcomes.getOrDefault(stream, unasked)));
     if (!left.isEmpty()) {
       progress.say("no query has an answer for these streams: " + left);
     }

@@ -119,17 +119,16 @@ final class Nemesis {
     all.put(FaultSort.PAUSES, new PauseFaults(workload, streams, numberOfShards, nemesis));
     all.put(FaultSort.CLOSED_LOGS, ofLogs);
     all.put(FaultSort.ROLLING_RESTARTS, random -> ofApplications.restartInTurn());
-    all.forEach(
-        (sort, faults) -> {
-          long own = seeds.nextLong();
-          if (settings.faults().contains(sort)) {
-            nemesis.run(
-                sort.name(),
-                FaultSort.USUAL.contains(sort),
-                own,
-                random -> nemesis.breakOne(sort, faults, random));
-          }
-        });
+    all.forEach((sort, faults) -> {
+      long own = seeds.nextLong();
+      if (settings.faults().contains(sort)) {
+        nemesis.run(
+            sort.name(),
+            FaultSort.USUAL.contains(sort),
+            own,
+            random -> nemesis.breakOne(sort, faults, random));
+      }
+    });
     nemesis.run(
         "steps",
         false,

@@ -91,11 +91,10 @@ final class PauseClients {
 
   private CompletableFuture<Outcome> keepAppending(String client, String stream) {
     return call(client, append(stream, Expected.any()))
-        .thenCompose(
-            outcome ->
-                outcome instanceof Outcome.Ok && !ended
-                    ? keepAppending(client, stream)
-                    : CompletableFuture.completedFuture(outcome));
+        .thenCompose(outcome ->
+            outcome instanceof Outcome.Ok && !ended
+                ? keepAppending(client, stream)
+                : CompletableFuture.completedFuture(outcome));
   }
 
   private void callTooEarly(Operation operation) {

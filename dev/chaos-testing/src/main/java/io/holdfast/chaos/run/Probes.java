@@ -78,14 +78,13 @@ final class Probes {
       return;
     }
     workload.history().probe(fault, hosting.oldest(), settled, List.copyOf(probes.keySet()));
-    probes.forEach(
-        (name, operation) -> {
-          Thread thread = new Thread(() -> probe(name, operation, victim, lasts), name);
-          thread.setDaemon(true);
-          waiting.add(thread);
-          thread.start();
-          threads.add(thread);
-        });
+    probes.forEach((name, operation) -> {
+      Thread thread = new Thread(() -> probe(name, operation, victim, lasts), name);
+      thread.setDaemon(true);
+      waiting.add(thread);
+      thread.start();
+      threads.add(thread);
+    });
   }
 
   private void probe(

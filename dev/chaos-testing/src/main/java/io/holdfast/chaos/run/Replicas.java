@@ -101,12 +101,11 @@ final class Replicas implements AutoCloseable {
 
   void createTablesOfProjections() {
     try (CqlSession session = connect()) {
-      PROJECTION_TABLES.forEach(
-          statement ->
-              session.execute(
-                  SimpleStatement.newInstance(
-                          String.format(Locale.ROOT, statement, cluster.datacenter(), count()))
-                      .setTimeout(Duration.ofMinutes(1))));
+      PROJECTION_TABLES.forEach(statement ->
+          session.execute(
+              SimpleStatement.newInstance(
+                      String.format(Locale.ROOT, statement, cluster.datacenter(), count()))
+                  .setTimeout(Duration.ofMinutes(1))));
     }
   }
 
@@ -187,9 +186,9 @@ final class Replicas implements AutoCloseable {
   /** The settings that all applications need, but for where the nodes are. */
   String settings() {
     return """
-        holdfast.cassandra.schema.replication."%s" = %s
-        datastax-java-driver.basic.load-balancing-policy.local-datacenter = "%s"
-        """
+    holdfast.cassandra.schema.replication."%s" = %s
+    datastax-java-driver.basic.load-balancing-policy.local-datacenter = "%s"
+    """
         .formatted(cluster.datacenter(), count(), cluster.datacenter());
   }
 

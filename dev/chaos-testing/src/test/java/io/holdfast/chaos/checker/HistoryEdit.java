@@ -102,15 +102,14 @@ final class HistoryEdit {
 
   /** An append of one event that succeeded, and whose event is in the last read. */
   @Nullable Call acknowledged(Predicate<Call> wanted) {
-    return any(
-        call -> {
-          Call last = lastRead(call.stream());
-          return call.appended() != null
-              && call.ids().size() == 1
-              && last != null
-              && last.events().contains(new Event(call.appended().first(), call.ids().get(0)))
-              && wanted.test(call);
-        });
+    return any(call -> {
+      Call last = lastRead(call.stream());
+      return call.appended() != null
+          && call.ids().size() == 1
+          && last != null
+          && last.events().contains(new Event(call.appended().first(), call.ids().get(0)))
+          && wanted.test(call);
+    });
   }
 
   List<Delivery> deliveries(Predicate<Delivery> wanted) {

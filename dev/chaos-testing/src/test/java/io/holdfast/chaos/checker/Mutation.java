@@ -101,11 +101,10 @@ enum Mutation {
     @Override
     boolean change(HistoryEdit history) {
       Call read =
-          history.any(
-              call -> {
-                Call batch = batchOfLastEvent(history, call);
-                return !call.isLast() && batch != null && batch.ids().size() > 1;
-              });
+          history.any(call -> {
+            Call batch = batchOfLastEvent(history, call);
+            return !call.isLast() && batch != null && batch.ids().size() > 1;
+          });
       if (read == null) {
         return false;
       }
@@ -118,11 +117,10 @@ enum Mutation {
     @Override
     boolean change(HistoryEdit history) {
       Call last =
-          history.any(
-              call -> {
-                Call batch = batchOfLastEvent(history, call);
-                return call.isLast() && batch != null && batch.ids().size() > 1;
-              });
+          history.any(call -> {
+            Call batch = batchOfLastEvent(history, call);
+            return call.isLast() && batch != null && batch.ids().size() > 1;
+          });
       if (last == null) {
         return false;
       }
@@ -136,11 +134,10 @@ enum Mutation {
     boolean change(HistoryEdit history) {
       for (Call append : history.calls(call -> call.appended() != null)) {
         Call asked =
-            history.any(
-                call ->
-                    call.operation() instanceof Operation.GetVersion
-                        && call.isLinearizable()
-                        && isAfter(call, append));
+            history.any(call ->
+                call.operation() instanceof Operation.GetVersion
+                    && call.isLinearizable()
+                    && isAfter(call, append));
         if (asked != null && append.appended() != null) {
           history.answer(asked, new Result.Version(append.appended().first() - 1));
           return true;
@@ -208,12 +205,11 @@ enum Mutation {
     @Override
     boolean change(HistoryEdit history) {
       Call read =
-          history.any(
-              call ->
-                  !call.isLast()
-                      && call.events().size() > 2
-                      && call.operation() instanceof Operation.Read asked
-                      && asked.limit() == 0);
+          history.any(call ->
+              !call.isLast()
+                  && call.events().size() > 2
+                  && call.operation() instanceof Operation.Read asked
+                  && asked.limit() == 0);
       return read != null
           && changeEvents(
               history,
@@ -242,13 +238,12 @@ enum Mutation {
     @Override
     boolean change(HistoryEdit history) {
       Call append =
-          history.any(
-              call ->
-                  call.operation() instanceof Operation.Append
-                      && call.ids().size() == 1
-                      && isTheOnlyAttempt(history, call)
-                      && (call.completion().outcome() instanceof Outcome.Conflict
-                          || call.completion().outcome() instanceof Outcome.Unavailable));
+          history.any(call ->
+              call.operation() instanceof Operation.Append
+                  && call.ids().size() == 1
+                  && isTheOnlyAttempt(history, call)
+                  && (call.completion().outcome() instanceof Outcome.Conflict
+                      || call.completion().outcome() instanceof Outcome.Unavailable));
       return append != null && addToLastRead(history, append.stream(), append.ids().get(0));
     }
   },
@@ -308,10 +303,8 @@ enum Mutation {
     boolean change(HistoryEdit history) {
       for (Call append : history.calls(call -> call.appended() != null)) {
         Call conflict =
-            history.any(
-                call ->
-                    call.completion().outcome() instanceof Outcome.Conflict
-                        && isAfter(call, append));
+            history.any(call ->
+                call.completion().outcome() instanceof Outcome.Conflict && isAfter(call, append));
         if (conflict != null && append.appended() != null) {
           history.answer(conflict, new Outcome.Conflict(append.appended().first() - 1));
           return true;
@@ -479,11 +472,10 @@ enum Mutation {
 
   private static boolean isTheOnlyAttempt(HistoryEdit history, Call append) {
     return history.records.stream()
-            .filter(
-                record ->
-                    record instanceof HistoryRecord.Invocation invocation
-                        && invocation.operation() instanceof Operation.Append other
-                        && other.ids().equals(append.ids()))
+            .filter(record ->
+                record instanceof HistoryRecord.Invocation invocation
+                    && invocation.operation() instanceof Operation.Append other
+                    && other.ids().equals(append.ids()))
             .count()
         == 1;
   }
@@ -492,52 +484,46 @@ enum Mutation {
     return call.operation() instanceof Operation.Exists
         && history.lastRead(call.stream()) != null
         && history.records.stream()
-            .noneMatch(
-                record ->
-                    record instanceof HistoryRecord.Invocation invocation
-                        && invocation.operation() instanceof Operation.Append append
-                        && append.stream().equals(call.stream())
-                        && append.ids().size() > 0
-                        && invocation.at() <= call.completion().at());
+            .noneMatch(record ->
+                record instanceof HistoryRecord.Invocation invocation
+                    && invocation.operation() instanceof Operation.Append append
+                    && append.stream().equals(call.stream())
+                    && append.ids().size() > 0
+                    && invocation.at() <= call.completion().at());
   }
 
   private static @Nullable Call existence(
       HistoryEdit history, boolean exists, boolean afterAnAppend) {
-    return history.any(
-        call ->
-            call.operation() instanceof Operation.Exists
-                && call.isLinearizable()
-                && call.result() instanceof Result.Existence existence
-                && existence.exists() == exists
-                && (!afterAnAppend
-                    || history.any(other -> other.appended() != null && isAfter(call, other))
-                        != null));
+    return history.any(call ->
+        call.operation() instanceof Operation.Exists
+            && call.isLinearizable()
+            && call.result() instanceof Result.Existence existence
+            && existence.exists() == exists
+            && (!afterAnAppend
+                || history.any(other -> other.appended() != null && isAfter(call, other)) != null));
   }
 
   private static @Nullable Call conflict(HistoryEdit history) {
-    return history.any(
-        call ->
-            call.operation() instanceof Operation.Append
-                && call.completion().outcome() instanceof Outcome.Conflict
-                && isTheOnlyAttempt(history, call)
-                && history.lastRead(call.stream()) != null);
+    return history.any(call ->
+        call.operation() instanceof Operation.Append
+            && call.completion().outcome() instanceof Outcome.Conflict
+            && isTheOnlyAttempt(history, call)
+            && history.lastRead(call.stream()) != null);
   }
 
   /** An append of one event, of unknown outcome, whose event somebody has read. */
   private static @Nullable Call unknownButStored(HistoryEdit history) {
-    return history.any(
-        call ->
-            call.completion().outcome() instanceof Outcome.Unknown
-                && call.ids().size() == 1
-                && isTheOnlyAttempt(history, call)
-                && history.lastRead(call.stream()) != null
-                && history.any(
-                        read ->
-                            !read.isLast()
-                                && read.isLinearizable()
-                                && read.events().stream()
-                                    .anyMatch(event -> event.id().equals(call.ids().get(0))))
-                    != null);
+    return history.any(call ->
+        call.completion().outcome() instanceof Outcome.Unknown
+            && call.ids().size() == 1
+            && isTheOnlyAttempt(history, call)
+            && history.lastRead(call.stream()) != null
+            && history.any(read ->
+                !read.isLast()
+                    && read.isLinearizable()
+                    && read.events().stream()
+                        .anyMatch(event -> event.id().equals(call.ids().get(0))))
+                != null);
   }
 
   private static @Nullable Call batchOfLastEvent(HistoryEdit history, Call read) {
@@ -597,11 +583,10 @@ enum Mutation {
   private static boolean tellTheFuture(HistoryEdit history, Consistency consistency) {
     for (Call append : history.calls(call -> call.appended() != null)) {
       Call asked =
-          history.any(
-              call ->
-                  call.operation() instanceof Operation.GetVersion get
-                      && get.consistency() == consistency
-                      && isAfter(append, call));
+          history.any(call ->
+              call.operation() instanceof Operation.GetVersion get
+                  && get.consistency() == consistency
+                  && isAfter(append, call));
       if (asked != null
           && append.appended() != null
           && history.calls(call -> call.ids().equals(append.ids())).size() == 1) {
@@ -614,12 +599,11 @@ enum Mutation {
 
   private static boolean expectOtherwise(HistoryEdit history, Expected expected) {
     Call append =
-        history.acknowledged(
-            call ->
-                call.operation() instanceof Operation.Append
-                    && isTheOnlyAttempt(history, call)
-                    && call.appended() != null
-                    && call.appended().first() > 1);
+        history.acknowledged(call ->
+            call.operation() instanceof Operation.Append
+                && isTheOnlyAttempt(history, call)
+                && call.appended() != null
+                && call.appended().first() > 1);
     if (append == null) {
       return false;
     }
@@ -630,9 +614,8 @@ enum Mutation {
   private static boolean changeSnapshot(
       HistoryEdit history, UnaryOperator<List<Event>> change, long ahead) {
     Call recovery =
-        history.any(
-            call ->
-                call.result() instanceof Result.Recovered recovered && recovered.snapshotAt() > 1);
+        history.any(call ->
+            call.result() instanceof Result.Recovered recovered && recovered.snapshotAt() > 1);
     if (recovery == null || !(recovery.result() instanceof Result.Recovered recovered)) {
       return false;
     }
@@ -651,9 +634,8 @@ enum Mutation {
   }
 
   private static List<Delivery> ofStream(HistoryEdit history, Delivery delivery) {
-    return history.deliveries(
-        one ->
-            one.consumer().equals(delivery.consumer()) && one.stream().equals(delivery.stream()));
+    return history.deliveries(one ->
+        one.consumer().equals(delivery.consumer()) && one.stream().equals(delivery.stream()));
   }
 
   /** A consumer is never given an event. */

@@ -129,16 +129,13 @@ class HistoryFileTest {
     try (HistoryWriter history = HistoryWriter.create(file(), 1, Map.of())) {
       CompletableFuture<?>[] clients =
           IntStream.range(0, 4)
-              .mapToObj(
-                  client ->
-                      CompletableFuture.runAsync(
-                          () -> {
-                            for (int i = 0; i < 1_000; i++) {
-                              long number =
-                                  history.invoke("client-" + client, everyOperation().get(0));
-                              history.complete(number, everyOutcome().get(0));
-                            }
-                          }))
+              .mapToObj(client ->
+                  CompletableFuture.runAsync(() -> {
+                    for (int i = 0; i < 1_000; i++) {
+                      long number = history.invoke("client-" + client, everyOperation().get(0));
+                      history.complete(number, everyOutcome().get(0));
+                    }
+                  }))
               .toArray(CompletableFuture<?>[]::new);
       CompletableFuture.allOf(clients).join();
     }

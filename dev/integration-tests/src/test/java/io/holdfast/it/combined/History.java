@@ -111,10 +111,8 @@ final class History {
           : List.of();
     }
     return IntStream.range(0, parts.size())
-        .mapToObj(
-            i ->
-                part(
-                    entry, i, parts.get(i), Orders.payload(parts.get(i), entry.version(), subject)))
+        .mapToObj(i ->
+            part(entry, i, parts.get(i), Orders.payload(parts.get(i), entry.version(), subject)))
         .filter(part -> isNamed || types.contains(part.type()))
         .toList();
   }

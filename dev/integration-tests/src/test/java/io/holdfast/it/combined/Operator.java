@@ -69,12 +69,10 @@ final class Operator {
     assertThat(model.effects().stream().collect(groupingBy(Part::stream)))
         .as("the effects")
         .isEqualTo(expected.effects.stream().collect(groupingBy(Part::stream)));
-    model.counts.ifPresent(
-        counts ->
-            assertThat(counts.byStream())
-                .as("the counts")
-                .isEqualTo(
-                    expected.effects.stream().collect(groupingBy(Part::stream, counting()))));
+    model.counts.ifPresent(counts ->
+        assertThat(counts.byStream())
+            .as("the counts")
+            .isEqualTo(expected.effects.stream().collect(groupingBy(Part::stream, counting()))));
     List<ParkedEvent> listed = get(subscription().parked());
     assertThat(listed.stream().map(Parked::of))
         .as("the parked events")
@@ -140,11 +138,10 @@ final class Operator {
     model.isHealed = replay.isHealed();
     model.replaying = allCalled;
     List<CompletionStage<ReplayedEvents>> calls =
-        Stream.generate(
-                () ->
-                    replay.isStale()
-                        ? subscription().replayParked(stale)
-                        : subscription().replayParked())
+        Stream.generate(() ->
+                replay.isStale()
+                    ? subscription().replayParked(stale)
+                    : subscription().replayParked())
             .limit(replay.calls())
             .toList();
     allCalled.complete(null);

@@ -67,21 +67,19 @@ record Subscriber(
    */
   void awaitUnparked() {
     if (model.counts.isPresent()) {
-      until(
-          () ->
-              get(subscription.parked()).stream()
-                  .map(ExpectedModel.Parked::of)
-                  .noneMatch(row -> model.effects().stream().anyMatch(row::covers)));
+      until(() ->
+          get(subscription.parked()).stream()
+              .map(ExpectedModel.Parked::of)
+              .noneMatch(row -> model.effects().stream().anyMatch(row::covers)));
     }
   }
 
   /** Also ends if the obstacle is left out. */
   void awaitObstacle() {
-    until(
-        () ->
-            model.hasMetObstacle
-                ? all(one -> one.state() == State.RUNNING || one.state() == State.RETRYING)
-                : all(this::isCaughtUp));
+    until(() ->
+        model.hasMetObstacle
+            ? all(one -> one.state() == State.RUNNING || one.state() == State.RETRYING)
+            : all(this::isCaughtUp));
   }
 
   private void until(Callable<Boolean> condition) {

@@ -71,10 +71,9 @@ class DeprecatedStartRolloutTest {
       get(old.stop());
       get(counters.append("1", new Counted(3)));
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(get(next.status()).instances().get(0).error().orElse(""))
-                      .contains("Counter|1", "replay or discard"));
+          .untilAsserted(() ->
+              assertThat(get(next.status()).instances().get(0).error().orElse(""))
+                  .contains("Counter|1", "replay or discard"));
       assertThat(versions).containsOnly(2L);
 
       isFixed = true;

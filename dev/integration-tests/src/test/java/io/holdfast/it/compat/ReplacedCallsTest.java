@@ -75,23 +75,22 @@ class ReplacedCallsTest {
             new OverloadedException("s", "busy"), NOT_STORED,
             new StreamClosedException("s"), NOT_STORED,
             new ConcurrencyException("s", ExpectedVersion.noStream(), 1, null), NOT_STORED)
-        .forEach(
-            (exception, status) -> {
-              AppendOutcome one = AppendOutcome.of(exception);
-              AppendAllOutcome all =
-                  new AppendAllOutcome.Refused(exception, List.of((AppendOutcome.Refused) one));
-              Outcome<?> any = get(Outcome.of(failedFuture(exception)));
+        .forEach((exception, status) -> {
+          AppendOutcome one = AppendOutcome.of(exception);
+          AppendAllOutcome all =
+              new AppendAllOutcome.Refused(exception, List.of((AppendOutcome.Refused) one));
+          Outcome<?> any = get(Outcome.of(failedFuture(exception)));
 
-              assertThat(
-                      List.of(
-                          exception.writeStatus(),
-                          one.writeStatus(),
-                          all.writeStatus(),
-                          any.writeStatus()))
-                  .containsOnly(status);
-              assertThat(List.of(one.failure(), all.failure(), any.failure()))
-                  .allSatisfy(found -> assertThat(found).containsSame(exception));
-            });
+          assertThat(
+                  List.of(
+                      exception.writeStatus(),
+                      one.writeStatus(),
+                      all.writeStatus(),
+                      any.writeStatus()))
+              .containsOnly(status);
+          assertThat(List.of(one.failure(), all.failure(), any.failure()))
+              .allSatisfy(found -> assertThat(found).containsSame(exception));
+        });
   }
 
   @Test

@@ -275,13 +275,12 @@ class UndeclaredStatesTest {
                 });
     IntStream.range(0, 200)
         .parallel()
-        .forEach(
-            i -> {
-              failure(carts.handle("Cart|" + i, "refused"), IllegalStateException.class);
-              get(carts.handle("Cart|" + i, "open"));
-              assertThat(get(carts.handle("Cart|" + i, "a clear " + i)).state().items())
-                  .containsExactly("" + i);
-            });
+        .forEach(i -> {
+          failure(carts.handle("Cart|" + i, "refused"), IllegalStateException.class);
+          get(carts.handle("Cart|" + i, "open"));
+          assertThat(get(carts.handle("Cart|" + i, "a clear " + i)).state().items())
+              .containsExactly("" + i);
+        });
     assertThat(none.items()).isEmpty();
   }
 

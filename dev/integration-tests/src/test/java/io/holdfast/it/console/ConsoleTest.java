@@ -242,10 +242,9 @@ class ConsoleTest {
       }
       try (ToolConsole tool = new ToolConsole(gate.address(), own)) {
         await()
-            .untilAsserted(
-                () ->
-                    assertThat(read(tool.link(), "/recent-streams"))
-                        .contains("Slow|1", "\"behind\":false"));
+            .untilAsserted(() ->
+                assertThat(read(tool.link(), "/recent-streams"))
+                    .contains("Slow|1", "\"behind\":false"));
       }
       ofWriter.releaseAnswers();
       get(stuck);
@@ -259,9 +258,8 @@ class ConsoleTest {
   void aSystemThatOnlyReadsRevokesNoWriter() {
     var system = ToolSystems.startReadOnly(cluster.node(0).system().settings().config());
     try {
-      assertThatThrownBy(
-              () ->
-                  get(new CassandraStorage(system).revoke(Uuids.timeBased(), Map.of("Slow|1", 1L))))
+      assertThatThrownBy(() ->
+              get(new CassandraStorage(system).revoke(Uuids.timeBased(), Map.of("Slow|1", 1L))))
           .hasMessageContaining("only reads");
     } finally {
       system.terminate();
@@ -391,7 +389,8 @@ class ConsoleTest {
     String two =
         """
         {"events": [{"streamId": "Bad|1", "version": 1002}, {"streamId": "Bad|1", "version": 7}],
-         "neverMind": true}""";
+         "neverMind": true}\
+        """;
     try (ToolConsole tool = new ToolConsole(CASSANDRA.contactPoint(), keyspace, "--actions")) {
       HttpRequest.Builder drop =
           request(tool.link(), "/subscriptions/many/parked/discard")
@@ -419,11 +418,10 @@ class ConsoleTest {
         .run(context -> assertThat(context).doesNotHaveBean(HoldfastConsole.class));
     enabled
         .withClassLoader(new FilteredClassLoader(HoldfastConsole.class))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("io.holdfast:holdfast-console"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("io.holdfast:holdfast-console"));
     enabled
         .withBean(EventSerializer.class, Scrambling::new)
         .withPropertyValues(
@@ -434,12 +432,11 @@ class ConsoleTest {
                 + CASSANDRA.contactPoint().getPort(),
             "datastax-java-driver.basic.load-balancing-policy.local-datacenter="
                 + CASSANDRA.localDatacenter())
-        .run(
-            context ->
-                assertThat(
-                        read(
-                            context.getBean(HoldfastConsole.class).link(),
-                            "/streams/Person%7C1?fromVersion=2"))
-                    .contains("private"));
+        .run(context ->
+            assertThat(
+                    read(
+                        context.getBean(HoldfastConsole.class).link(),
+                        "/streams/Person%7C1?fromVersion=2"))
+                .contains("private"));
   }
 }

@@ -111,18 +111,17 @@ class ReadOnlyViewsTest {
         node(
             gate.settings()
                 + """
-        holdfast.console { port = 0, actions = on, show-decrypted = on }
-        holdfast.query.settle-timeout = 1 s
-        """);
+                holdfast.console { port = 0, actions = on, show-decrypted = on }
+                holdfast.query.settle-timeout = 1 s
+                """);
     system = service.node(0).system();
     CassandraStorage storage = new CassandraStorage(system);
     get(storage.connect());
     postponeSweeps(storage);
-    runAndKill(
-        (writer, network) -> {
-          startProcess(writer);
-          loseEvent(writer, network, storage);
-        });
+    runAndKill((writer, network) -> {
+      startProcess(writer);
+      loseEvent(writer, network, storage);
+    });
 
     runAndKill((writer, network) -> loseLogEntry(writer, network, storage, "Torn|1"));
     var torn = get(storage.readOwnership("Torn|1")).orElseThrow().owners().get(0);
@@ -130,33 +129,29 @@ class ReadOnlyViewsTest {
 
     var listener =
         system.systemActorOf(
-            Behaviors.<UnsettledStream>receiveMessage(
-                stream -> {
-                  WANTED_CLAIMS.add(stream);
-                  return Behaviors.same();
-                }),
+            Behaviors.<UnsettledStream>receiveMessage(stream -> {
+              WANTED_CLAIMS.add(stream);
+              return Behaviors.same();
+            }),
             "wanted-claims",
             Props.empty());
     system
         .classicSystem()
         .eventStream()
         .subscribe(Adapter.toClassic(listener), UnsettledStream.class);
-    gate.watch(
-        request -> {
-          if (!request.cql().startsWith("SELECT") && !request.cql().startsWith("DESCRIBE")) {
-            WRITES.add(request);
-          }
-        });
+    gate.watch(request -> {
+      if (!request.cql().startsWith("SELECT") && !request.cql().startsWith("DESCRIBE")) {
+        WRITES.add(request);
+      }
+    });
   }
 
   /** The service would clean up by itself once the heartbeats have been missing for a while. */
   private static void postponeSweeps(CassandraStorage storage) {
     Runnable beat =
         () ->
-            DEAD.forEach(
-                writer ->
-                    storage.heartbeat(
-                        writer.id(), writer.number(), Instant.now(), /* idleAt= */ 0));
+            DEAD.forEach(writer ->
+                storage.heartbeat(writer.id(), writer.number(), Instant.now(), /* idleAt= */ 0));
     system
         .scheduler()
         .scheduleWithFixedDelay(
@@ -197,13 +192,11 @@ class ReadOnlyViewsTest {
     var unused = append(store, "Lost|1");
     await().until(() -> network.heldAnswers() > 0);
     await()
-        .until(
-            () ->
-                WriterLogs.read(storage, owner).stream()
-                    .flatMap(row -> row.entries().stream())
-                    .anyMatch(
-                        entry ->
-                            entry.persistenceId().equals("Lost|1") && entry.lastSequenceNr() == 2));
+        .until(() ->
+            WriterLogs.read(storage, owner).stream()
+                .flatMap(row -> row.entries().stream())
+                .anyMatch(entry ->
+                    entry.persistenceId().equals("Lost|1") && entry.lastSequenceNr() == 2));
   }
 
   private static void loseLogEntry(

@@ -72,10 +72,9 @@ interface CommandIdsContract extends StoreUnderTest {
     Decided<String, String> first = get(service.handleOnce(streamId(), "early", "ab"));
     get(service.handle(streamId(), "cd"));
     await()
-        .until(
-            () ->
-                get(store().readSnapshot(get(store().getStreamInfo(streamId())), "letters", 1))
-                    .isPresent());
+        .until(() ->
+            get(store().readSnapshot(get(store().getStreamInfo(streamId())), "letters", 1))
+                .isPresent());
 
     ReadCounter counter = new ReadCounter(store());
     CommandService<String, String, String> restarted =

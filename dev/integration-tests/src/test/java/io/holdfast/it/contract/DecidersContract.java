@@ -173,11 +173,10 @@ interface DecidersContract extends StoreUnderTest {
     Committed first =
         get(
             streams
-                .command(
-                    state ->
-                        List.of(
-                            service.events(streamId(), List.of("a", state)),
-                            service.events(other, List.of("b"))))
+                .command(state ->
+                    List.of(
+                        service.events(streamId(), List.of("a", state)),
+                        service.events(other, List.of("b"))))
                 .commit());
     assertThat(joined.apply(first)).isEqualTo("acbc");
     assertThat(first.streams())
@@ -198,10 +197,9 @@ interface DecidersContract extends StoreUnderTest {
 
     CompletionStage<Committed> refused =
         streams
-            .command(
-                state -> {
-                  throw new IllegalStateException(state);
-                })
+            .command(state -> {
+              throw new IllegalStateException(state);
+            })
             .commit();
     assertThat(failure(refused, IllegalStateException.class)).hasMessage("acacbdcebdce");
     assertThat(get(store().getStreamVersions(List.of(streamId(), other, checked))))
@@ -334,9 +332,8 @@ interface DecidersContract extends StoreUnderTest {
             new StreamSnapshot<>(streamId(), "letters", 1, 1, Long.MAX_VALUE, "x"), "100000000000",
             new StreamSnapshot<>(streamId(), "letters", 1, 1, 1, "x".repeat(1 << 20)),
                 "1,048,578 bytes");
-    wrong.forEach(
-        (snapshot, reason) ->
-            assertThat(failure(store().saveSnapshot(snapshot), RejectedException.class))
-                .hasMessageContaining(reason));
+    wrong.forEach((snapshot, reason) ->
+        assertThat(failure(store().saveSnapshot(snapshot), RejectedException.class))
+            .hasMessageContaining(reason));
   }
 }

@@ -163,9 +163,8 @@ abstract class EventStoreContract
     calls.put(() -> FeedFilter.all().category((String) null), "category");
     calls.put(() -> FeedOffset.parse(null), "text");
     calls.put(() -> FeedOffset.since(null), "time");
-    calls.forEach(
-        (call, argument) ->
-            assertThatNullPointerException().isThrownBy(call).withMessageContaining(argument));
+    calls.forEach((call, argument) ->
+        assertThatNullPointerException().isThrownBy(call).withMessageContaining(argument));
   }
 
   int randomPrograms() {

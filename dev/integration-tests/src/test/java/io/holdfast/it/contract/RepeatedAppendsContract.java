@@ -49,11 +49,10 @@ interface RepeatedAppendsContract extends StoreUnderTest {
     }
     assertThat(
             get(store().append(AppendEventInput.of(streamId(), event("a")).withExpectedVersion(0))))
-        .satisfies(
-            result -> {
-              assertThat(result.event()).isEqualTo(original.events().get(0));
-              assertThat(result.currentVersion()).isEqualTo(1);
-            });
+        .satisfies(result -> {
+          assertThat(result.event()).isEqualTo(original.events().get(0));
+          assertThat(result.currentVersion()).isEqualTo(1);
+        });
     assertThat(ids()).containsExactly("a", "b", "e1", "e2", "e3");
   }
 

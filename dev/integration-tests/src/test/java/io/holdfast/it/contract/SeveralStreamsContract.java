@@ -232,10 +232,8 @@ interface SeveralStreamsContract extends StoreUnderTest {
       get(CompletableFuture.anyOf(outcomes.toArray(CompletableFuture[]::new)));
       get(store().append(AppendEventInput.of(checked, event("c"))));
       assertThat(outcomes.stream().map(outcome -> get(outcome).orThrow()).toList())
-          .filteredOn(
-              stored ->
-                  stored.streams().values().stream()
-                      .allMatch(AppendOutcome.Appended.class::isInstance))
+          .filteredOn(stored ->
+              stored.streams().values().stream().allMatch(AppendOutcome.Appended.class::isInstance))
           .hasSize(1);
       assertThat(get(store().getStreamVersions(List.of(checked + "-1", checked + "-2"))).values())
           .containsExactly(1L, 1L);

@@ -99,31 +99,28 @@ class CostsTest {
       table.record(START, start);
       table.record(IDLE, idle);
     }
-    assertSoftly(
-        softly -> {
-          ofCalls.forEach(
-              (row, cost) -> {
-                softly.assertThat(cost.requests()).as(row).isEqualTo(table.get(row).requests());
-                compareMessagesAndBytes(softly, row, cost, table.get(row));
-              });
-          ToLongFunction<String> ofTimers = table.get(IDLE)::requestsOf;
-          compareRequests(softly, START, start, table.get(START), ofTimers);
-          compareRequests(softly, IDLE, idle, table.get(IDLE), /* ofTimers= */ statement -> 0);
-          compareMessagesAndBytes(softly, IDLE, idle, table.get(IDLE));
-        });
+    assertSoftly(softly -> {
+      ofCalls.forEach((row, cost) -> {
+        softly.assertThat(cost.requests()).as(row).isEqualTo(table.get(row).requests());
+        compareMessagesAndBytes(softly, row, cost, table.get(row));
+      });
+      ToLongFunction<String> ofTimers = table.get(IDLE)::requestsOf;
+      compareRequests(softly, START, start, table.get(START), ofTimers);
+      compareRequests(softly, IDLE, idle, table.get(IDLE), /* ofTimers= */ statement -> 0);
+      compareMessagesAndBytes(softly, IDLE, idle, table.get(IDLE));
+    });
   }
 
   private static void compareRequests(
       SoftAssertions softly, String row, Cost cost, Cost limit, ToLongFunction<String> ofTimers) {
     softly.assertThat(cost.requests()).as(row).isNotEmpty();
     cost.requests()
-        .forEach(
-            (statement, count) ->
-                softly
-                    .assertThat(count)
-                    .as("%s: %s", row, statement)
-                    .isLessThanOrEqualTo(
-                        limit.requestsOf(statement) + ofTimers.applyAsLong(statement) + 2 * NODES));
+        .forEach((statement, count) ->
+            softly
+                .assertThat(count)
+                .as("%s: %s", row, statement)
+                .isLessThanOrEqualTo(
+                    limit.requestsOf(statement) + ofTimers.applyAsLong(statement) + 2 * NODES));
   }
 
   private static void compareMessagesAndBytes(

@@ -40,10 +40,9 @@ class SlowCallsTest {
       long pingsBefore = SentMessages.PINGS.get();
       var slow = Stages.all(streams, cluster.store(0)::getStreamVersion);
       await()
-          .until(
-              () ->
-                  SentMessages.PINGS.get() - pingsBefore >= 20
-                      && SentMessages.PROBES.get() > probesBefore);
+          .until(() ->
+              SentMessages.PINGS.get() - pingsBefore >= 20
+                  && SentMessages.PROBES.get() > probesBefore);
       long probes = SentMessages.PROBES.get() - probesBefore;
       long pings = SentMessages.PINGS.get() - pingsBefore;
       gate.releaseAnswers();

@@ -68,13 +68,12 @@ class AggregatesExampleTest {
         CommandService<Post, Long, Event> accounts, long amount) {
       return accounts.stream("17")
           .and(accounts.stream("18"), Long::sum)
-          .command(
-              total -> {
-                if (total < amount) {
-                  throw new CommandRefusedException("the total is only " + total);
-                }
-                return List.of(accounts.events("17", List.of(new Withdrawn(amount))));
-              })
+          .command(total -> {
+            if (total < amount) {
+              throw new CommandRefusedException("the total is only " + total);
+            }
+            return List.of(accounts.events("17", List.of(new Withdrawn(amount))));
+          })
           .commit();
     }
   }

@@ -510,11 +510,10 @@ final class CommandQueueSimulation {
             new Reply(
                 false,
                 Stream.of(0, 1)
-                    .map(
-                        i ->
-                            describe(
-                                orders.get(i).stream(),
-                                decided.decided(service, orders.get(i).stream()).state().calls()))
+                    .map(i ->
+                        describe(
+                            orders.get(i).stream(),
+                            decided.decided(service, orders.get(i).stream()).state().calls()))
                     .toList(),
                 decided.streams()));
   }
@@ -522,13 +521,11 @@ final class CommandQueueSimulation {
   /** The result is converted only for the check, so that later changes to its state show. */
   private static <D> CompletionStage<Supplier<Reply>> replyOf(
       CompletionStage<CommandResult<D>> stage, Function<D, Reply> accepted) {
-    return stage.thenApply(
-        result ->
-            () ->
-                result instanceof CommandResult.Refused<?> refused
-                    ? new Reply(
-                        true, List.of(String.valueOf(refused.reason().getMessage())), Map.of())
-                    : accepted.apply(result.orThrow()));
+    return stage.thenApply(result ->
+        () ->
+            result instanceof CommandResult.Refused<?> refused
+                ? new Reply(true, List.of(String.valueOf(refused.reason().getMessage())), Map.of())
+                : accepted.apply(result.orThrow()));
   }
 
   private void check(Call call) {

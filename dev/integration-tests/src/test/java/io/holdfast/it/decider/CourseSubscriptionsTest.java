@@ -225,17 +225,16 @@ class CourseSubscriptionsTest {
           EventQuery.types("StudentSubscribedToCourse").withTags("course:" + courseId);
       return store
           .readStream("School|12", ReadStreamOptions.all().matching(subscriptions))
-          .thenCompose(
-              read -> {
-                if (!read.events().isEmpty()) {
-                  throw new IllegalStateException("Course " + courseId + " has students");
-                }
-                CourseCapacityChanged closed = new CourseCapacityChanged(courseId, 0);
-                return store.tryAppend(
-                    AppendEventInput.of("School|12", NewEvent.of(closed).withTags(closed.tags()))
-                        .withExpectedVersion(
-                            ExpectedVersion.noneMatching(subscriptions, read.readTo())));
-              });
+          .thenCompose(read -> {
+            if (!read.events().isEmpty()) {
+              throw new IllegalStateException("Course " + courseId + " has students");
+            }
+            CourseCapacityChanged closed = new CourseCapacityChanged(courseId, 0);
+            return store.tryAppend(
+                AppendEventInput.of("School|12", NewEvent.of(closed).withTags(closed.tags()))
+                    .withExpectedVersion(
+                        ExpectedVersion.noneMatching(subscriptions, read.readTo())));
+          });
     }
   }
 

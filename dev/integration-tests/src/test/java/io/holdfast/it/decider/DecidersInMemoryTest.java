@@ -158,11 +158,10 @@ class DecidersInMemoryTest {
 
     assertThat(balancesAfter(decided)).isEqualTo(new Balances(70, 130));
     assertThat(decided.streams().values())
-        .allSatisfy(
-            stream -> {
-              assertThat(stream.events()).isEmpty();
-              assertThat(stream.currentVersion()).isEqualTo(2);
-            });
+        .allSatisfy(stream -> {
+          assertThat(stream.events()).isEmpty();
+          assertThat(stream.currentVersion()).isEqualTo(2);
+        });
   }
 
   @Test
@@ -182,9 +181,8 @@ class DecidersInMemoryTest {
   void writeNoEventIntoAStreamWhereItIsWrong() {
     assertThat(
             failure(
-                both.command(
-                        balances ->
-                            List.of(accounts.events("Account|3", List.of(new Deposited(1)))))
+                both.command(balances ->
+                        List.of(accounts.events("Account|3", List.of(new Deposited(1)))))
                     .commit(),
                 IllegalArgumentException.class))
         .hasMessageContainingAll("'Account|3'", ONE, OTHER);

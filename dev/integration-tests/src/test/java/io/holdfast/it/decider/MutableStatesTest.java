@@ -131,14 +131,13 @@ class MutableStatesTest {
         get(
             carts.stream(CART)
                 .and(carts.stream("Cart|2"), (one, other) -> List.of(one, other))
-                .command(
-                    states -> {
-                      Runnable once = meanwhile;
-                      meanwhile = () -> {};
-                      once.run();
-                      return List.of(
-                          carts.events(CART, List.of("e")), carts.events("Cart|2", List.of("f")));
-                    })
+                .command(states -> {
+                  Runnable once = meanwhile;
+                  meanwhile = () -> {};
+                  once.run();
+                  return List.of(
+                      carts.events(CART, List.of("e")), carts.events("Cart|2", List.of("f")));
+                })
                 .commit());
     assertThat(Stream.of(CART, "Cart|2").map(id -> both.decided(carts, id).state()))
         .containsExactly(new Cart(List.of("a", "b", "c", "d", "e")), new Cart(List.of("f")));

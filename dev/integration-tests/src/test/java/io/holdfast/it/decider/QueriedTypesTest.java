@@ -111,10 +111,9 @@ class QueriedTypesTest extends OnBothStores {
         String course = stream + UUID.randomUUID();
         var calls =
             Stream.of("ann", "bob", "cy")
-                .map(
-                    student ->
-                        CommandService.of(store, new Seat(query, eventClass))
-                            .tryHandle(course, student))
+                .map(student ->
+                    CommandService.of(store, new Seat(query, eventClass))
+                        .tryHandle(course, student))
                 .toList();
         assertThat(calls.stream().map(call -> get(call) instanceof CommandResult.Accepted<?>))
             .containsExactlyInAnyOrder(true, false, false);
@@ -216,16 +215,14 @@ class QueriedTypesTest extends OnBothStores {
     calls.add(store.findLatest(filter, Instant.MAX, 1));
     calls.add(EventSearch.between(Instant.EPOCH, Instant.now()).type(Seat.class).readPage(store));
     assertThat(calls)
-        .allSatisfy(
-            call ->
-                assertThat(failure(call, RejectedException.class))
-                    .hasMessageContainingAll("decider.Seat,", "register"));
+        .allSatisfy(call ->
+            assertThat(failure(call, RejectedException.class))
+                .hasMessageContainingAll("decider.Seat,", "register"));
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                DurableSubscription.named(unique)
-                    .filter(filter)
-                    .start(store, event -> completedFuture(event)))
+        .isThrownBy(() ->
+            DurableSubscription.named(unique)
+                .filter(filter)
+                .start(store, event -> completedFuture(event)))
         .withMessageContaining("decider.Seat,");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> filter.eventType(SchoolEvent.class))

@@ -169,15 +169,14 @@ class RecommendedCallsTest {
             .and(
                 accounts.stream("17")
                     .and(accounts.stream("18"), Long::sum)
-                    .command(
-                        total -> {
-                          if (total < 31) {
-                            throw new CommandRefusedException("only " + total);
-                          }
-                          return List.of(
-                              accounts.events("17", List.of(new Posted(-30))),
-                              accounts.events("17", List.of(new Posted(-1))));
-                        })
+                    .command(total -> {
+                      if (total < 31) {
+                        throw new CommandRefusedException("only " + total);
+                      }
+                      return List.of(
+                          accounts.events("17", List.of(new Posted(-30))),
+                          accounts.events("17", List.of(new Posted(-1))));
+                    })
                     .withSharedCommit());
 
     for (int call = 0; call < 2; call++) {

@@ -144,14 +144,13 @@ class RivalDecidersTest {
     CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
     for (Post post : posts) {
       done =
-          done.thenCompose(
-              before -> {
-                String commandId = client + "-" + outcomes.size();
-                return service
-                    .handle(stream, post, EventMetadata.empty().withCausationId(commandId))
-                    .handle((decided, failure) -> posted(commandId, decided, failure))
-                    .thenAccept(outcomes::add);
-              });
+          done.thenCompose(before -> {
+            String commandId = client + "-" + outcomes.size();
+            return service
+                .handle(stream, post, EventMetadata.empty().withCausationId(commandId))
+                .handle((decided, failure) -> posted(commandId, decided, failure))
+                .thenAccept(outcomes::add);
+          });
     }
     return done.thenApply(all -> outcomes);
   }
@@ -177,23 +176,21 @@ class RivalDecidersTest {
     long amount = 1L + random.nextInt(40);
     return service.stream(accounts.get(0))
         .and(service.stream(accounts.get(1)), Long::sum)
-        .command(
-            total -> {
-              if (total < amount) {
-                throw new CommandRefusedException("the total is only " + total);
-              }
-              return List.of(service.events(account, List.of(new Account.Withdrawn(amount))));
-            })
+        .command(total -> {
+          if (total < amount) {
+            throw new CommandRefusedException("the total is only " + total);
+          }
+          return List.of(service.events(account, List.of(new Account.Withdrawn(amount))));
+        })
         .commit()
-        .handle(
-            (decided, failure) -> {
-              if (failure == null) {
-                return draw(service, accounts, random, drawn + amount);
-              }
-              return failure instanceof CommandRefusedException
-                  ? CompletableFuture.completedFuture(drawn)
-                  : CompletableFuture.<Long>failedFuture(failure);
-            })
+        .handle((decided, failure) -> {
+          if (failure == null) {
+            return draw(service, accounts, random, drawn + amount);
+          }
+          return failure instanceof CommandRefusedException
+              ? CompletableFuture.completedFuture(drawn)
+              : CompletableFuture.<Long>failedFuture(failure);
+        })
         .thenCompose(next -> next);
   }
 

@@ -98,12 +98,11 @@ class SharedStreamsTest {
               Object result = method.invoke(store, arguments);
               if (method.getName().equals("appendBatch")) {
                 ((CompletionStage<?>) result)
-                    .whenComplete(
-                        (appended, failure) -> {
-                          if (failure instanceof ConcurrencyException conflict) {
-                            conflicts.add(conflict);
-                          }
-                        });
+                    .whenComplete((appended, failure) -> {
+                      if (failure instanceof ConcurrencyException conflict) {
+                        conflicts.add(conflict);
+                      }
+                    });
               }
               return result;
             });
@@ -119,19 +118,18 @@ class SharedStreamsTest {
     for (String course : courses) {
       done =
           done.thenCompose(before -> handle(service, school, new SubscribeStudent(student, course)))
-              .handle(
-                  (subscription, failure) -> {
-                    decided.incrementAndGet();
-                    if (failure == null) {
-                      requireNonNull(subscribed.get(school))
-                          .add(subscription.events().get(0).payload());
-                    } else if (Stages.unwrap(failure) instanceof IllegalStateException) {
-                      refused.incrementAndGet();
-                    } else {
-                      throw new CompletionException(Stages.unwrap(failure));
-                    }
-                    return null;
-                  });
+              .handle((subscription, failure) -> {
+                decided.incrementAndGet();
+                if (failure == null) {
+                  requireNonNull(subscribed.get(school))
+                      .add(subscription.events().get(0).payload());
+                } else if (Stages.unwrap(failure) instanceof IllegalStateException) {
+                  refused.incrementAndGet();
+                } else {
+                  throw new CompletionException(Stages.unwrap(failure));
+                }
+                return null;
+              });
     }
     return done;
   }
@@ -143,11 +141,10 @@ class SharedStreamsTest {
       SubscribeStudent command) {
     return service
         .handle(school, command)
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof UnavailableException
-                    ? handle(service, school, command)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof UnavailableException
+                ? handle(service, school, command)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private static List<String> courses(Size size) {
@@ -259,10 +256,9 @@ class SharedStreamsTest {
       ConcurrencyException conflict, Map<String, List<StreamDomainEvent<?>>> stored) {
     ExpectedVersion.NoneMatching condition = (ExpectedVersion.NoneMatching) conflict.expected();
     assertThat(stored.get(conflict.streamId()))
-        .anyMatch(
-            event ->
-                event.version() > condition.afterVersion()
-                    && event.version() <= conflict.actualVersion()
-                    && condition.query().matches(event.type(), event.tags()));
+        .anyMatch(event ->
+            event.version() > condition.afterVersion()
+                && event.version() <= conflict.actualVersion()
+                && condition.query().matches(event.type(), event.tags()));
   }
 }

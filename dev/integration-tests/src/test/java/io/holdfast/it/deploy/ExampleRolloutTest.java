@@ -87,11 +87,9 @@ class ExampleRolloutTest {
       int orders = rollOutUnderLoad(kubelet, replica);
 
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          sql.queryForObject("SELECT COUNT(parcel) FROM order_list", Integer.class))
-                      .isEqualTo(orders));
+          .untilAsserted(() ->
+              assertThat(sql.queryForObject("SELECT COUNT(parcel) FROM order_list", Integer.class))
+                  .isEqualTo(orders));
       assertThat(endpoints.get(0).get(HTTP, "/actuator/prometheus")).contains("holdfast_");
     }
   }

@@ -51,11 +51,10 @@ final class Load implements AutoCloseable {
   void awaitProgress() {
     List<Integer> before = counts();
     await()
-        .until(
-            () ->
-                !failures.isEmpty()
-                    || IntStream.range(0, before.size())
-                        .allMatch(i -> counts.get(i).get() > before.get(i) + 2));
+        .until(() ->
+            !failures.isEmpty()
+                || IntStream.range(0, before.size())
+                    .allMatch(i -> counts.get(i).get() > before.get(i) + 2));
     assertThat(failures).isEmpty();
   }
 

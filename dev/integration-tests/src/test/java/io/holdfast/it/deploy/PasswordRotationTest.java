@@ -101,11 +101,11 @@ class PasswordRotationTest {
       delimiter = '|',
       textBlock =
           """
-      password = first        | set password-file, and remove password
-      username = blue         | set either username-file or username
-      password-file = missing | password-file = missing: must be a readable file
-      unchanged = true        | the file is empty
-      """)
+          password = first        | set password-file, and remove password
+          username = blue         | set either username-file or username
+          password-file = missing | password-file = missing: must be a readable file
+          unchanged = true        | the file is empty
+          """)
   void aStartNamesTheMistake(String setting, String remedy) throws Exception {
     write("blue", "");
     String settings = provider() + "datastax-java-driver.advanced.auth-provider." + setting;
@@ -129,9 +129,8 @@ class PasswordRotationTest {
   private static void changePassword(String role, String password) {
     await()
         .ignoreExceptionsInstanceOf(DriverException.class)
-        .untilAsserted(
-            () ->
-                cassandra.execute("ALTER ROLE %s WITH PASSWORD = '%s'".formatted(role, password)));
+        .untilAsserted(() ->
+            cassandra.execute("ALTER ROLE %s WITH PASSWORD = '%s'".formatted(role, password)));
   }
 
   private TcpRelay.Connection counted() {

@@ -41,14 +41,13 @@ record Pod(String name, String app, String ip, Process process, Path log) {
   /** Waits until exactly these pods are the active members of its cluster. */
   void awaitMembers(List<Pod> pods) {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(
-                        new ObjectMapper()
-                            .readTree(get(Kubelet.MANAGEMENT, "/bootstrap/seed-nodes"))
-                            .findValuesAsText("node"))
-                    .map(node -> URI.create(node).getHost())
-                    .containsExactlyInAnyOrderElementsOf(pods.stream().map(Pod::ip).toList()));
+        .untilAsserted(() ->
+            assertThat(
+                    new ObjectMapper()
+                        .readTree(get(Kubelet.MANAGEMENT, "/bootstrap/seed-nodes"))
+                        .findValuesAsText("node"))
+                .map(node -> URI.create(node).getHost())
+                .containsExactlyInAnyOrderElementsOf(pods.stream().map(Pod::ip).toList()));
   }
 
   /** The body of a response, which must be a success. */

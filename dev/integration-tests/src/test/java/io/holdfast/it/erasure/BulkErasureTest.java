@@ -112,11 +112,10 @@ class BulkErasureTest {
     node.system().terminate();
     List<CompletionStage<Boolean>> later = new ArrayList<>();
     await("the node refuses further erasures")
-        .until(
-            () -> {
-              later.add(erase("later-" + later.size()));
-              return later.stream().anyMatch(call -> call.toCompletableFuture().isDone());
-            });
+        .until(() -> {
+          later.add(erase("later-" + later.size()));
+          return later.stream().anyMatch(call -> call.toCompletableFuture().isDone());
+        });
     gate.releaseAnswers();
 
     assertThat(get(begun)).isFalse();

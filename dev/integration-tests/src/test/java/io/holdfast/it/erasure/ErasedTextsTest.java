@@ -214,11 +214,10 @@ class ErasedTextsTest {
                     payload instanceof Personal data
                         ? Optional.of(data.person())
                         : Optional.empty())
-            .redaction(
-                (type, payload) ->
-                    payload instanceof Met met
-                        ? Optional.of(new Met(met.person(), ""))
-                        : Optional.empty())
+            .redaction((type, payload) ->
+                payload instanceof Met met
+                    ? Optional.of(new Met(met.person(), ""))
+                    : Optional.empty())
             .start(),
         TRACES.getOpenTelemetry());
   }
@@ -282,11 +281,10 @@ class ErasedTextsTest {
     AtomicBoolean isMended = new AtomicBoolean();
     DurableSubscription reader =
         subscription("")
-            .onErased(
-                subject ->
-                    isMended.get() || !subject.equals(ann)
-                        ? completedFuture(subject)
-                        : failedFuture(new IllegalStateException("row " + marker)))
+            .onErased(subject ->
+                isMended.get() || !subject.equals(ann)
+                    ? completedFuture(subject)
+                    : failedFuture(new IllegalStateException("row " + marker)))
             .start(redacting, event -> completedFuture(event));
     get(reader.awaitCaughtUp(Patience.LIMIT));
 
@@ -355,17 +353,15 @@ class ErasedTextsTest {
     String error = firstError(subscription);
     assertThat(error).contains("IllegalStateException");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(get(subscription.status()).instances().get(0).error()).contains(error));
+        .untilAsserted(() ->
+            assertThat(get(subscription.status()).instances().get(0).error()).contains(error));
     retry.complete(null);
     get(subscription.awaitHandled(stream, 1, Patience.LIMIT));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(statuses.of(subscription.name()))
-                    .extracting(StatusHistory.Report::state)
-                    .containsSubsequence("RETRYING", "RUNNING"));
+        .untilAsserted(() ->
+            assertThat(statuses.of(subscription.name()))
+                .extracting(StatusHistory.Report::state)
+                .containsSubsequence("RETRYING", "RUNNING"));
   }
 
   @Test
@@ -402,10 +398,9 @@ class ErasedTextsTest {
         .contains("IllegalArgumentException", "cannot read its offset", "IllegalStateException");
     retry.complete(null);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(statuses.errorsOf(subscription.name()))
-                    .anyMatch(error -> error.startsWith("java.lang.IllegalStateException")));
+        .untilAsserted(() ->
+            assertThat(statuses.errorsOf(subscription.name()))
+                .anyMatch(error -> error.startsWith("java.lang.IllegalStateException")));
     get(subscription.pause());
   }
 

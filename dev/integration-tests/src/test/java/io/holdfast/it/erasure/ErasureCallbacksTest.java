@@ -103,11 +103,10 @@ class ErasureCallbacksTest {
     JdbcReadModel model =
         options
             .apply(JdbcReadModel.builder(database, name).instances(4))
-            .onErased(
-                (connection, guest) -> {
-                  called.add(guest);
-                  GuestList.removeName(connection, guest);
-                })
+            .onErased((connection, guest) -> {
+              called.add(guest);
+              GuestList.removeName(connection, guest);
+            })
             .build(
                 bookings,
                 (connection, event) ->
@@ -145,11 +144,10 @@ class ErasureCallbacksTest {
     called.clear();
 
     get(
-        model.rebuild(
-            connection -> {
-              on(connection).execute("DELETE FROM bookings");
-              get(Guests.erase(store, guests.get(0)));
-            }));
+        model.rebuild(connection -> {
+          on(connection).execute("DELETE FROM bookings");
+          get(Guests.erase(store, guests.get(0)));
+        }));
     catchUp(model.subscription());
     assertThat(called.stream().filter(guest -> guest.startsWith("old-")).distinct())
         .hasSize(skips ? 0 : ERASED);
@@ -217,14 +215,13 @@ class ErasureCallbacksTest {
     DurableSubscription subscription =
         DurableSubscription.named(name)
             .instances(1)
-            .onErased(
-                guest -> {
-                  called.add(guest);
-                  if (guest.equals(name) && Collections.frequency(called, name) == 1) {
-                    throw new IllegalStateException("not yet");
-                  }
-                  return called.size() == 1 ? Guests.erase(store, name) : completedFuture(true);
-                })
+            .onErased(guest -> {
+              called.add(guest);
+              if (guest.equals(name) && Collections.frequency(called, name) == 1) {
+                throw new IllegalStateException("not yet");
+              }
+              return called.size() == 1 ? Guests.erase(store, name) : completedFuture(true);
+            })
             .start(bookings, CompletableFuture::completedFuture);
 
     // It fails, is retried, and runs again when the old ones are done.
@@ -246,12 +243,11 @@ class ErasureCallbacksTest {
             .instances(1)
             .filter(bookings.filter())
             .skipEarlierErasures()
-            .onErased(
-                guest -> {
-                  called.add(guest);
-                  most.accumulateAndGet(running.incrementAndGet(), Math::max);
-                  return bookings.read("0").thenRun(running::decrementAndGet);
-                })
+            .onErased(guest -> {
+              called.add(guest);
+              most.accumulateAndGet(running.incrementAndGet(), Math::max);
+              return bookings.read("0").thenRun(running::decrementAndGet);
+            })
             .startInBatches(store, 100, CompletableFuture::completedFuture);
 
     catchUp(subscription);

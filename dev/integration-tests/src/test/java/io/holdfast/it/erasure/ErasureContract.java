@@ -121,12 +121,11 @@ abstract class ErasureContract {
   static MasterKey masterKey(int... bytes) {
     String keys =
         IntStream.of(bytes)
-            .mapToObj(
-                one -> {
-                  byte[] key = new byte[32];
-                  Arrays.fill(key, (byte) one);
-                  return Base64.getEncoder().encodeToString(key);
-                })
+            .mapToObj(one -> {
+              byte[] key = new byte[32];
+              Arrays.fill(key, (byte) one);
+              return Base64.getEncoder().encodeToString(key);
+            })
             .collect(joining("\n"));
     try {
       return MasterKey.ofFile(Files.writeString(folder.resolve("master-keys"), keys));
@@ -352,11 +351,10 @@ abstract class ErasureContract {
     StreamInfo stream = get(store().getStreamInfo(diaries.streamId(id)));
     await().until(() -> get(store().readSnapshot(stream, "texts", 1)).isPresent());
     assertThat(get(store().readSnapshot(stream, "texts", 1)))
-        .hasValueSatisfying(
-            snapshot -> {
-              assertThat(snapshot.state()).isEqualTo(new Texts("#ab"));
-              assertThat(snapshot.subject()).isEqualTo(ann);
-            });
+        .hasValueSatisfying(snapshot -> {
+          assertThat(snapshot.state()).isEqualTo(new Texts("#ab"));
+          assertThat(snapshot.subject()).isEqualTo(ann);
+        });
 
     erase(ann);
     for (EventStore one : stores()) {

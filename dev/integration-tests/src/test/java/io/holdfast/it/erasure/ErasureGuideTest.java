@@ -371,9 +371,8 @@ class ErasureGuideTest {
     OrderCounts handler = new OrderCounts("unused", Runnable::run);
     assertThatThrownBy(() -> removingFrom(Map.of()).startInTransactions(store, 1, handler))
         .hasMessageContaining("use onErasedInTransaction");
-    assertThatThrownBy(
-            () ->
-                removingFrom(Map.of()).start(cluster.store(0), CompletableFuture::completedFuture))
+    assertThatThrownBy(() ->
+            removingFrom(Map.of()).start(cluster.store(0), CompletableFuture::completedFuture))
         .hasMessageContaining("EventStoreBuilder.encryption");
     assertThat(
             failure(

@@ -141,9 +141,8 @@ class ErasureTest extends ErasureContract {
     assertThat(threads)
         .filteredOn(thread -> !thread.equals(Thread.currentThread()))
         .isNotEmpty()
-        .allSatisfy(
-            thread ->
-                assertThat(thread.getName()).startsWith(system().name() + "-pekko.actor.default-"));
+        .allSatisfy(thread ->
+            assertThat(thread.getName()).startsWith(system().name() + "-pekko.actor.default-"));
   }
 
   @Test
@@ -174,15 +173,14 @@ class ErasureTest extends ErasureContract {
     String stream = newStream();
     append(stream, new Told(ann, "0"));
     CompletableFuture<Integer> appended =
-        CompletableFuture.supplyAsync(
-            () -> {
-              int events = 1;
-              while (get(cluster.store(1).tryAppend(batch(stream, new Told(ann, "more"))))
-                  instanceof AppendOutcome.Appended) {
-                events++;
-              }
-              return events;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          int events = 1;
+          while (get(cluster.store(1).tryAppend(batch(stream, new Told(ann, "more"))))
+              instanceof AppendOutcome.Appended) {
+            events++;
+          }
+          return events;
+        });
     await().until(() -> get(store().getStreamVersion(stream)) > 3);
     assertThat(get(store().subjects().erase(ann))).isTrue();
     int events = get(appended);

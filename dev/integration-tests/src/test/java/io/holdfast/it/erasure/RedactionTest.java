@@ -196,16 +196,13 @@ class RedactionTest {
                 payload -> {
                   throw new IllegalStateException(payload.toString());
                 });
-    faults.forEach(
-        (message, fault) -> {
-          EventStore wrong =
-              encrypting(JSON)
-                  .redaction((type, payload) -> Optional.of(fault.apply(payload)))
-                  .start();
-          assertThat(failure(wrong.appendBatch(batch(placed)), RejectedException.class))
-              .hasMessageContaining(message)
-              .hasMessageNotContaining(placed.guestName());
-        });
+    faults.forEach((message, fault) -> {
+      EventStore wrong =
+          encrypting(JSON).redaction((type, payload) -> Optional.of(fault.apply(payload))).start();
+      assertThat(failure(wrong.appendBatch(batch(placed)), RejectedException.class))
+          .hasMessageContaining(message)
+          .hasMessageNotContaining(placed.guestName());
+    });
     assertThat(payloads(store)).isEmpty();
     assertThatThrownBy(() -> plain(JSON).redaction((type, payload) -> Optional.empty()).start())
         .hasMessageContaining("also call encryption");

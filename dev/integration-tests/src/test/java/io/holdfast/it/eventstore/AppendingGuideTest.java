@@ -52,15 +52,14 @@ class AppendingGuideTest {
           .append(
               AppendEventInput.of("Order|17", new OrderPlaced("book", 2))
                   .withExpectedVersion(ExpectedVersion.noStream()))
-          .thenCompose(
-              placed ->
-                  store.appendBatch(
-                      AppendBatchInput.of(
-                              "Order|17",
-                              List.of(
-                                  NewEvent.of(new OrderPaid(40)),
-                                  NewEvent.of(new OrderShipped("bike"))))
-                          .withExpectedVersion(placed.currentVersion())));
+          .thenCompose(placed ->
+              store.appendBatch(
+                  AppendBatchInput.of(
+                          "Order|17",
+                          List.of(
+                              NewEvent.of(new OrderPaid(40)),
+                              NewEvent.of(new OrderShipped("bike"))))
+                      .withExpectedVersion(placed.currentVersion())));
     }
   }
 
@@ -94,11 +93,10 @@ class AppendingGuideTest {
               "Order|18", NewEvent.of(new OrderPlaced("map", 1)).withId(commandId + "/placed"));
       return store
           .tryAppend(input) // Appended
-          .thenCompose(
-              first ->
-                  store
-                      .tryAppend(input) // AlreadyAppended, at the same version
-                      .thenApply(again -> List.of(first, again)));
+          .thenCompose(first ->
+              store
+                  .tryAppend(input) // AlreadyAppended, at the same version
+                  .thenApply(again -> List.of(first, again)));
     }
   }
 

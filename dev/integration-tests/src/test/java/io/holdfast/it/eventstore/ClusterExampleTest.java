@@ -32,12 +32,10 @@ class ClusterExampleTest {
           .thenCompose(
               placed -> orders.append("17", placed.currentVersion(), new OrderShipped("bike")))
           .thenCompose(shipped -> orders.read("17"))
-          .thenAccept(
-              order ->
-                  order
-                      .events()
-                      .forEach(
-                          event -> System.out.println(event.version() + " " + event.payload())));
+          .thenAccept(order ->
+              order
+                  .events()
+                  .forEach(event -> System.out.println(event.version() + " " + event.payload())));
     }
   }
 

@@ -131,18 +131,17 @@ class ConcurrentAppendersTest {
     return store
         .append(AppendEventInput.of(stream, event).withExpectedVersion(version))
         .toCompletableFuture()
-        .handle(
-            (result, failure) -> {
-              if (failure == null) {
-                assertThat(winners.put(result.currentVersion(), id)).isNull();
-                return result.currentVersion();
-              }
-              conflicts.incrementAndGet();
-              ConcurrencyException conflict = (ConcurrencyException) unwrap(failure);
-              assertThat(conflict.expectedVersion()).isEqualTo(version);
-              assertThat(conflict.actualVersion()).isNotEqualTo(version);
-              return conflict.actualVersion();
-            })
+        .handle((result, failure) -> {
+          if (failure == null) {
+            assertThat(winners.put(result.currentVersion(), id)).isNull();
+            return result.currentVersion();
+          }
+          conflicts.incrementAndGet();
+          ConcurrencyException conflict = (ConcurrencyException) unwrap(failure);
+          assertThat(conflict.expectedVersion()).isEqualTo(version);
+          assertThat(conflict.actualVersion()).isNotEqualTo(version);
+          return conflict.actualVersion();
+        })
         .thenCompose(next -> contend(store, stream, name, next, target, winners, conflicts));
   }
 
@@ -185,12 +184,11 @@ class ConcurrentAppendersTest {
 
   private static List<CompletableFuture<Long>> append(EventStore store, String stream, int count) {
     return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                store
-                    .append(AppendEventInput.of(stream, "Counted", i))
-                    .thenApply(result -> result.currentVersion())
-                    .toCompletableFuture())
+        .mapToObj(i ->
+            store
+                .append(AppendEventInput.of(stream, "Counted", i))
+                .thenApply(result -> result.currentVersion())
+                .toCompletableFuture())
         .toList();
   }
 
@@ -207,11 +205,10 @@ class ConcurrentAppendersTest {
     try {
       appends = append(store, stream, 4 * MAX_PENDING);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(appends)
-                      .filteredOn(CompletableFuture::isCompletedExceptionally)
-                      .hasSize(3 * MAX_PENDING));
+          .untilAsserted(() ->
+              assertThat(appends)
+                  .filteredOn(CompletableFuture::isCompletedExceptionally)
+                  .hasSize(3 * MAX_PENDING));
     } finally {
       valve.release();
     }
@@ -238,12 +235,11 @@ class ConcurrentAppendersTest {
     String prefix = "crowd-" + UUID.randomUUID() + "-";
     List<CompletionStage<Long>> appends =
         IntStream.range(0, streams)
-            .mapToObj(
-                i ->
-                    cluster
-                        .store(i % 2)
-                        .append(AppendEventInput.of(prefix + i, "Counted", i))
-                        .thenApply(result -> result.currentVersion()))
+            .mapToObj(i ->
+                cluster
+                    .store(i % 2)
+                    .append(AppendEventInput.of(prefix + i, "Counted", i))
+                    .thenApply(result -> result.currentVersion()))
             .toList();
     assertThat(appends).extracting(append -> get(append)).containsOnly(1L);
   }

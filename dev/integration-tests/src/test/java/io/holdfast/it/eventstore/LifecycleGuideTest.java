@@ -216,11 +216,10 @@ class LifecycleGuideTest {
     assertThat(read("Sensor|20")).containsExactly(5L, 6L);
     clock.advance(Duration.ofMinutes(2));
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(get(store.getStreamVersion("Sensor|20"))).isEqualTo(6);
-              assertThat(rows("Sensor|20")).isEqualTo(2);
-            });
+        .untilAsserted(() -> {
+          assertThat(get(store.getStreamVersion("Sensor|20"))).isEqualTo(6);
+          assertThat(rows("Sensor|20")).isEqualTo(2);
+        });
     assertThat(get(store.setStreamMetadata("Sensor|20", StreamMetadata.none())).firstVersion())
         .isEqualTo(5);
     assertThat(read("Sensor|20")).containsExactly(5L, 6L);
@@ -237,11 +236,10 @@ class LifecycleGuideTest {
     clock.advance(Duration.ofDays(11));
     assertThat(read(stream)).containsExactly(3L);
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(get(store.getStreamInfo(stream)).version()).isEqualTo(3);
-              assertThat(rows(stream)).isEqualTo(1);
-            });
+        .untilAsserted(() -> {
+          assertThat(get(store.getStreamInfo(stream)).version()).isEqualTo(3);
+          assertThat(rows(stream)).isEqualTo(1);
+        });
     assertThat(get(store.getStreamInfo(stream)).firstVersion()).isEqualTo(3);
   }
 
@@ -255,11 +253,10 @@ class LifecycleGuideTest {
     }
     clock.advance(Duration.ofDays(31));
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(get(store.getStreamInfo(stream)).version()).isEqualTo(20);
-              assertThat(rows(stream)).isZero();
-            });
+        .untilAsserted(() -> {
+          assertThat(get(store.getStreamInfo(stream)).version()).isEqualTo(20);
+          assertThat(rows(stream)).isZero();
+        });
   }
 
   @Test

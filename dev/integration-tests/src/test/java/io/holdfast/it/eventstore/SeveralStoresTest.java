@@ -340,11 +340,10 @@ class SeveralStoresTest {
     get(subscribe(first, ofFirst).started());
     get(subscribe(second, ofSecond).started());
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(ofFirst).containsExactly("kept-1");
-              assertThat(ofSecond).containsExactly("kept-1", "kept-2");
-            });
+        .untilAsserted(() -> {
+          assertThat(ofFirst).containsExactly("kept-1");
+          assertThat(ofSecond).containsExactly("kept-1", "kept-2");
+        });
     assertThat(rows(keyspace1, "subscriptions", "name = 'kept'")).isEqualTo(1);
     assertThat(rows(keyspace2, "subscriptions", "name = 'kept'")).isEqualTo(1);
   }

@@ -286,9 +286,8 @@ class TypedStreamsTest {
     calls.put(() -> orders.entityId(null), "streamId");
     calls.put(() -> orders.withTimeout(null), "timeout");
     calls.put(() -> InMemoryEventStore.of((Class<?>[]) null), "types");
-    calls.forEach(
-        (call, argument) ->
-            assertThatNullPointerException().isThrownBy(call).withMessageContaining(argument));
+    calls.forEach((call, argument) ->
+        assertThatNullPointerException().isThrownBy(call).withMessageContaining(argument));
   }
 
   @Test
@@ -358,11 +357,10 @@ class TypedStreamsTest {
     get(shop.streams("Invoice", OrderEvent.class).append("17", PLACED));
     FiveTasks tasks = new FiveTasks(shop);
     Queue<OrderEvent> mailed = new ConcurrentLinkedQueue<>();
-    tasks.subscribe(
-        event -> {
-          mailed.add(event.payload());
-          return CompletableFuture.completedFuture(null);
-        });
+    tasks.subscribe(event -> {
+      mailed.add(event.payload());
+      return CompletableFuture.completedFuture(null);
+    });
 
     get(tasks.append());
     assertThat(get(tasks.loadState()).state()).isFalse();

@@ -63,10 +63,9 @@ class ClusterSplitTest {
   @Test
   void healthNamesTheOtherClusterOfTheSameService() {
     replicaOf("billing")
-        .run(
-            billing ->
-                replicaOf("desk")
-                    .run(first -> replicaOf("desk").run(second -> check(billing, first, second))));
+        .run(billing ->
+            replicaOf("desk")
+                .run(first -> replicaOf("desk").run(second -> check(billing, first, second))));
   }
 
   private void check(
@@ -88,11 +87,10 @@ class ClusterSplitTest {
     }
 
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(problems(first)).contains("cluster-split", address(second), "seed nodes");
-              assertThat(problems(second)).contains("cluster-split", address(first));
-            });
+        .untilAsserted(() -> {
+          assertThat(problems(first)).contains("cluster-split", address(second), "seed nodes");
+          assertThat(problems(second)).contains("cluster-split", address(first));
+        });
 
     assertThat(problems(first)).doesNotContain(address(billing), "crashed");
     assertThat(problems(billing)).doesNotContain("cluster-split");

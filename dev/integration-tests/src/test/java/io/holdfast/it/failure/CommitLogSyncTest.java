@@ -42,12 +42,11 @@ class CommitLogSyncTest {
     try (JournalSystem journal = JournalSystem.start(CASSANDRA, KEYSPACE, patient)) {
       journal.store("warned", 1, "1");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(log.list)
-                      .filteredOn(line -> line.getLevel().equals(Level.WARN))
-                      .extracting(ILoggingEvent::getFormattedMessage)
-                      .anyMatch(line -> line.contains("commitlog_sync = periodic on")));
+          .untilAsserted(() ->
+              assertThat(log.list)
+                  .filteredOn(line -> line.getLevel().equals(Level.WARN))
+                  .extracting(ILoggingEvent::getFormattedMessage)
+                  .anyMatch(line -> line.contains("commitlog_sync = periodic on")));
       HoldfastHealthCheck check = new HoldfastHealthCheck(journal.system());
       assertThat(check.recentProblems().get("commitlog-periodic")).contains("batch or group");
       assertThat(get(check.get())).isTrue();

@@ -269,9 +269,8 @@ class ErasedKeyFilesTest {
                       "incremental", String.valueOf(!words.contains("-full")),
                       "primaryRange", String.valueOf(words.contains("-pr"))));
           await()
-              .until(
-                  () ->
-                      String.valueOf(storage.getParentRepairStatus(repair)).contains("COMPLETED"));
+              .until(() ->
+                  String.valueOf(storage.getParentRepairStatus(repair)).contains("COMPLETED"));
         }
         case "snapshot" -> storage.takeSnapshot(last, Map.of());
         case "clearsnapshot" -> storage.clearSnapshot(Map.of(), last);

@@ -14,13 +14,13 @@ final class EveryNode {
             .map(node -> "\"%s:%s\"".formatted(node.getAddress().getHostAddress(), node.getPort()))
             .collect(Collectors.joining(", "));
     return """
-        datastax-java-driver.basic {
-          contact-points = [%s]
-          load-balancing-policy.local-datacenter = "%s"
-        }
-        # A start beside a frozen node waits for it twice, which must be over before connect.timeout is.
-        datastax-java-driver.advanced.connection { connect-timeout = 20 s, init-query-timeout = 20 s }
-        """
+    datastax-java-driver.basic {
+      contact-points = [%s]
+      load-balancing-policy.local-datacenter = "%s"
+    }
+    # A start beside a frozen node waits for it twice, which must be over before connect.timeout is.
+    datastax-java-driver.advanced.connection { connect-timeout = 20 s, init-query-timeout = 20 s }
+    """
         .formatted(contactPoints, cluster.datacenter());
   }
 }

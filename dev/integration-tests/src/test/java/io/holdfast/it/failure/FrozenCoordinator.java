@@ -74,10 +74,9 @@ final class FrozenCoordinator {
             .build();
     try {
       await()
-          .until(
-              () ->
-                  session.getMetadata().getNodes().values().stream()
-                      .allMatch(node -> node.getOpenConnections() > 0));
+          .until(() ->
+              session.getMetadata().getNodes().values().stream()
+                  .allMatch(node -> node.getOpenConnections() > 0));
       Requests requests =
           new Requests(
               session,
@@ -96,13 +95,12 @@ final class FrozenCoordinator {
 
       // Without a routing key, the driver takes the nodes in turn.
       IntStream.range(0, WRITES)
-          .mapToObj(
-              i ->
-                  send(
-                      requests,
-                      true,
-                      "INSERT INTO %s (persistence_id, epoch, first_seq_nr) VALUES ('%s', %s, 1)"
-                          .formatted(table, id, i)))
+          .mapToObj(i ->
+              send(
+                  requests,
+                  true,
+                  "INSERT INTO %s (persistence_id, epoch, first_seq_nr) VALUES ('%s', %s, 1)"
+                      .formatted(table, id, i)))
           .toList()
           .forEach(stored -> get(stored));
       assertThat(hedges).hasValueBetween(1, 2 * WRITES);

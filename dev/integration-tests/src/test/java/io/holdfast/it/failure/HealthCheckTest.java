@@ -75,11 +75,10 @@ class HealthCheckTest {
   private static void awaitProblem(ActorSystem system, String name, String text) {
     HoldfastHealthCheck check = new HoldfastHealthCheck(system);
     await()
-        .untilAsserted(
-            () -> {
-              get(check.get());
-              assertThat(check.recentProblems().get(name)).isNotNull().containsPattern(text);
-            });
+        .untilAsserted(() -> {
+          get(check.get());
+          assertThat(check.recentProblems().get(name)).isNotNull().containsPattern(text);
+        });
   }
 
   @Test

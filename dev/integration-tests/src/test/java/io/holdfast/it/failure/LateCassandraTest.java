@@ -129,10 +129,9 @@ class LateCassandraTest {
     CompletableFuture<Void> ready = cluster.store(0).ready().toCompletableFuture();
     // The first attempt may take longer than requests wait.
     await()
-        .untilAsserted(
-            () ->
-                assertThat(failure(cluster.store(0).append(event()), UnavailableException.class))
-                    .hasMessageContainingAll("127.0.0.1:" + port, "Connection refused"));
+        .untilAsserted(() ->
+            assertThat(failure(cluster.store(0).append(event()), UnavailableException.class))
+                .hasMessageContainingAll("127.0.0.1:" + port, "Connection refused"));
     assertThat(failure(cluster.store(0).readStream("stream"), UnavailableException.class))
         .hasMessageContaining("Connection refused");
     assertThat(ready).isNotDone();
@@ -148,14 +147,13 @@ class LateCassandraTest {
   private static void assertNamesTheFullDisk(TestCluster cluster) {
     HoldfastHealthCheck check = new HoldfastHealthCheck(cluster.node(0).system().classicSystem());
     await()
-        .untilAsserted(
-            () ->
-                assertThat(check.recentProblems())
-                    .containsEntry(
-                        "disk-full",
-                        "The disks of these Cassandra nodes are almost full: 127.0.0.1. Add disk space, or remove"
-                            + " Cassandra's old snapshots. Deleting events does not help: a deletion is a write, too"
-                            + " (docs/operations/cassandra.md, Full disks)"));
+        .untilAsserted(() ->
+            assertThat(check.recentProblems())
+                .containsEntry(
+                    "disk-full",
+                    "The disks of these Cassandra nodes are almost full: 127.0.0.1. Add disk space, or remove"
+                        + " Cassandra's old snapshots. Deleting events does not help: a deletion is a write, too"
+                        + " (docs/operations/cassandra.md, Full disks)"));
   }
 
   private static boolean logged(ListAppender<ILoggingEvent> log, String text) {

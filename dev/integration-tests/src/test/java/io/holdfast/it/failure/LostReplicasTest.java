@@ -62,11 +62,10 @@ class LostReplicasTest {
       cassandra.node(1).kill();
       List<Outcome> outcomes = new ArrayList<>();
       await()
-          .until(
-              () -> {
-                outcomes.add(failToStore(journal, "new-" + outcomes.size()));
-                return outcomes.get(outcomes.size() - 1) == Outcome.UNAVAILABLE;
-              });
+          .until(() -> {
+            outcomes.add(failToStore(journal, "new-" + outcomes.size()));
+            return outcomes.get(outcomes.size() - 1) == Outcome.UNAVAILABLE;
+          });
       assertThat(journal.recoveryFailure("a")).isInstanceOf(JournalException.class);
 
       cassandra.node(1).restart();

@@ -118,12 +118,11 @@ class MovedCassandraTest {
 
   private void awaitAnswer(ChildJvm application, String request, String expected) {
     await()
-        .untilAsserted(
-            () -> {
-              application.send(request);
-              assertThat(answers.poll(Patience.LIMIT.toMillis(), TimeUnit.MILLISECONDS))
-                  .contains(expected);
-            });
+        .untilAsserted(() -> {
+          application.send(request);
+          assertThat(answers.poll(Patience.LIMIT.toMillis(), TimeUnit.MILLISECONDS))
+              .contains(expected);
+        });
   }
 
   /** Answers each line {@code append} or {@code health}. Its argument is Cassandra's port. */

@@ -213,13 +213,11 @@ class NodeOutageTest {
       try {
         writes =
             ids.stream()
-                .map(
-                    id ->
-                        CompletableFuture.supplyAsync(
-                            () ->
-                                journal.write(
-                                    JournalSystem.atomic(id, 99, "99"),
-                                    JournalSystem.atomic(id, 100, "100", "101"))))
+                .map(id ->
+                    CompletableFuture.supplyAsync(() ->
+                        journal.write(
+                            JournalSystem.atomic(id, 99, "99"),
+                            JournalSystem.atomic(id, 100, "100", "101"))))
                 .toList();
         for (CompletableFuture<Written> write : writes) {
           Written written = get(write);

@@ -27,17 +27,17 @@ public final class OneNode implements NodeDistanceEvaluator {
   static String settings(InetSocketAddress node, String datacenter) {
     String address = node.getAddress().getHostAddress() + ":" + node.getPort();
     return """
-        datastax-java-driver {
-          holdfast-test.only-node = "%s"
-          basic {
-            contact-points = ["%s"]
-            load-balancing-policy { local-datacenter = "%s", evaluator.class = "%s" }
-            request.timeout = 60 s
-          }
-          advanced.metadata.schema.request-timeout = 60 s
-          profiles.holdfast.basic.request.timeout = 60 s
-        }
-        """
+    datastax-java-driver {
+      holdfast-test.only-node = "%s"
+      basic {
+        contact-points = ["%s"]
+        load-balancing-policy { local-datacenter = "%s", evaluator.class = "%s" }
+        request.timeout = 60 s
+      }
+      advanced.metadata.schema.request-timeout = 60 s
+      profiles.holdfast.basic.request.timeout = 60 s
+    }
+    """
         .formatted(address, address, datacenter, OneNode.class.getName());
   }
 

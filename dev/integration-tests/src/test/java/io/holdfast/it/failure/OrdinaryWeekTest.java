@@ -293,17 +293,15 @@ class OrdinaryWeekTest {
     CompletableFuture<Long> stored = new CompletableFuture<>();
     node.system()
         .systemActorOf(
-            Behaviors.<String>setup(
-                context -> {
-                  ActorRef<TextActor.Command> actor = context.spawn(TextActor.create(id), "text");
-                  context.watchWith(actor, "the actor has stopped");
-                  actor.tell(new TextActor.Append(List.of("first"), stored));
-                  return Behaviors.receiveMessage(
-                      stopped -> {
-                        stored.completeExceptionally(new IllegalStateException(stopped));
-                        return Behaviors.stopped();
-                      });
-                }),
+            Behaviors.<String>setup(context -> {
+              ActorRef<TextActor.Command> actor = context.spawn(TextActor.create(id), "text");
+              context.watchWith(actor, "the actor has stopped");
+              actor.tell(new TextActor.Append(List.of("first"), stored));
+              return Behaviors.receiveMessage(stopped -> {
+                stored.completeExceptionally(new IllegalStateException(stopped));
+                return Behaviors.stopped();
+              });
+            }),
             id,
             Props.empty());
     return stored;

@@ -104,15 +104,14 @@ class RaisedReplicationTest {
         .execute(
             "SELECT table_name FROM system_schema.tables WHERE keyspace_name = '%s'"
                 .formatted(keyspace))
-        .forEach(
-            table ->
-                session
-                    .execute(
-                        SimpleStatement.newInstance(
-                                "SELECT * FROM %s.%s".formatted(keyspace, table.getString(0)))
-                            .setConsistencyLevel(ConsistencyLevel.ALL)
-                            .setTimeout(Patience.LIMIT))
-                    .all());
+        .forEach(table ->
+            session
+                .execute(
+                    SimpleStatement.newInstance(
+                            "SELECT * FROM %s.%s".formatted(keyspace, table.getString(0)))
+                        .setConsistencyLevel(ConsistencyLevel.ALL)
+                        .setTimeout(Patience.LIMIT))
+                .all());
   }
 
   @Test

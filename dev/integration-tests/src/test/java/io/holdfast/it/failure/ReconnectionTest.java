@@ -57,12 +57,12 @@ class ReconnectionTest {
 
   private String settings() {
     return """
-        holdfast { cassandra.connect.retry-interval = 100 ms, health-check.tolerance = 0 s }
-        datastax-java-driver {
-          basic.contact-points = ["%s:%s", "%s:%s"]
-          advanced.reconnection-policy { class = ConstantReconnectionPolicy, base-delay = 100 ms }
-        }
-        """
+    holdfast { cassandra.connect.retry-interval = 100 ms, health-check.tolerance = 0 s }
+    datastax-java-driver {
+      basic.contact-points = ["%s:%s", "%s:%s"]
+      advanced.reconnection-policy { class = ConstantReconnectionPolicy, base-delay = 100 ms }
+    }
+    """
         .formatted(HOST, first, HOST, second);
   }
 
@@ -77,14 +77,12 @@ class ReconnectionTest {
     HoldfastHealthCheck health = new HoldfastHealthCheck(cluster.node(0).system().classicSystem());
     await().untilAsserted(() -> assertThat(get(health.problem()).orElse("ready")).contains(cause));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(append(cluster).failure())
-                    .hasValueSatisfying(
-                        refusal ->
-                            assertThat(refusal)
-                                .isInstanceOf(UnavailableException.class)
-                                .hasMessageContaining(cause)));
+        .untilAsserted(() ->
+            assertThat(append(cluster).failure())
+                .hasValueSatisfying(refusal ->
+                    assertThat(refusal)
+                        .isInstanceOf(UnavailableException.class)
+                        .hasMessageContaining(cause)));
   }
 
   private static void awaitVersion(TestCluster cluster, long version) {

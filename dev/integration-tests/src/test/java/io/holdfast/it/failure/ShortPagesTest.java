@@ -82,12 +82,11 @@ class ShortPagesTest {
       SMALL.forEach(stream -> get(writer.appendBatch(batch(stream, "Noted", 1))));
     }
     gate = CqlGate.start(CASSANDRA.contactPoint());
-    gate.watch(
-        request -> {
-          if (SMALL.stream().filter(request::mentions).count() > 1) {
-            wereReadTogether = true;
-          }
-        });
+    gate.watch(request -> {
+      if (SMALL.stream().filter(request::mentions).count() > 1) {
+        wereReadTogether = true;
+      }
+    });
     gate.shortenPages(request -> request.cql().contains(" FROM " + keyspace + "."));
     cluster =
         TestCluster.start(
@@ -163,11 +162,10 @@ class ShortPagesTest {
     CassandraStorage storage = new CassandraStorage(cluster.node(0).system().classicSystem());
     wereReadTogether = false;
     await()
-        .until(
-            () -> {
-              var reads = SMALL.stream().map(storage::readOwnership).toList();
-              reads.forEach(read -> assertThat(get(read)).isPresent());
-              return wereReadTogether;
-            });
+        .until(() -> {
+          var reads = SMALL.stream().map(storage::readOwnership).toList();
+          reads.forEach(read -> assertThat(get(read)).isPresent());
+          return wereReadTogether;
+        });
   }
 }

@@ -77,18 +77,17 @@ final class SteadyCallers {
 
   private void next(Caller caller, Supplier<CompletionStage<?>> call) {
     call.get()
-        .whenComplete(
-            (answer, failure) -> {
-              caller.answers.incrementAndGet();
-              if (failure != null) {
-                failures.add(failure);
-              }
-              if (failure != null || isOver) {
-                caller.ended.complete(null);
-              } else {
-                next(caller, call);
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          caller.answers.incrementAndGet();
+          if (failure != null) {
+            failures.add(failure);
+          }
+          if (failure != null || isOver) {
+            caller.ended.complete(null);
+          } else {
+            next(caller, call);
+          }
+        });
   }
 
   private void awaitAnswers() {

@@ -230,24 +230,22 @@ class ThreeReplicasTest {
     String[] found = new String[1];
     await()
         .atMost(Patience.WHOLE_JOB)
-        .until(
-            () -> {
-              String stream = "stream-" + UUID.randomUUID();
-              found[0] = stream;
-              // The owner's epoch begins after these, so that a claim reads the epoch of event 4.
-              other.store(stream, 3, "1", "2", "3");
-              assertThat(owner.claim(stream)).isEqualTo(3);
-              b.pause();
-              c.pause();
-              CompletionStage<Long> append = owner.append(stream, ids);
-              Throwable failure = failureOf(append);
-              letWritesExpire(keyspace);
-              b.resume();
-              c.resume();
-              cassandra.awaitAllUp(Patience.LIMIT);
-              return failure instanceof UnknownOutcomeException
-                  && isOnAAlone(stream, 3, ids.length);
-            });
+        .until(() -> {
+          String stream = "stream-" + UUID.randomUUID();
+          found[0] = stream;
+          // The owner's epoch begins after these, so that a claim reads the epoch of event 4.
+          other.store(stream, 3, "1", "2", "3");
+          assertThat(owner.claim(stream)).isEqualTo(3);
+          b.pause();
+          c.pause();
+          CompletionStage<Long> append = owner.append(stream, ids);
+          Throwable failure = failureOf(append);
+          letWritesExpire(keyspace);
+          b.resume();
+          c.resume();
+          cassandra.awaitAllUp(Patience.LIMIT);
+          return failure instanceof UnknownOutcomeException && isOnAAlone(stream, 3, ids.length);
+        });
     return found[0];
   }
 
@@ -289,11 +287,10 @@ class ThreeReplicasTest {
     return CqlSession.builder()
         .addContactPoint(node.contactPoint())
         .withLocalDatacenter(node.datacenter())
-        .withNodeDistanceEvaluator(
-            (peer, datacenter) ->
-                peer.getEndPoint().resolve().equals(node.contactPoint())
-                    ? null
-                    : com.datastax.oss.driver.api.core.loadbalancing.NodeDistance.IGNORED)
+        .withNodeDistanceEvaluator((peer, datacenter) ->
+            peer.getEndPoint().resolve().equals(node.contactPoint())
+                ? null
+                : com.datastax.oss.driver.api.core.loadbalancing.NodeDistance.IGNORED)
         .withConfigLoader(TestConfig.driver(""))
         .build();
   }
@@ -380,12 +377,11 @@ class ThreeReplicasTest {
             + SETTINGS;
     // A node that is busy with the tables may miss the seconds that it has for its answer.
     await()
-        .untilAsserted(
-            () -> {
-              try (JournalSystem journal = JournalSystem.start(CASSANDRA, keyspace, settings)) {
-                assertThat(journal.recoveryFailure("refused")).hasMessageContainingAll(modes);
-              }
-            });
+        .untilAsserted(() -> {
+          try (JournalSystem journal = JournalSystem.start(CASSANDRA, keyspace, settings)) {
+            assertThat(journal.recoveryFailure("refused")).hasMessageContainingAll(modes);
+          }
+        });
   }
 
   @Test
@@ -530,11 +526,10 @@ class ThreeReplicasTest {
       c.pause();
       gate.freezeAt(CqlRequest.EPOCH_READ.of(stream), 1, CqlGate.Side.AFTER);
       CompletionStage<List<String>> claim =
-          CompletableFuture.supplyAsync(
-              () -> {
-                claimer.claim(stream);
-                return claimer.read(stream);
-              });
+          CompletableFuture.supplyAsync(() -> {
+            claimer.claim(stream);
+            return claimer.read(stream);
+          });
       gate.awaitFrozen();
       c.resume();
       a.pause();
@@ -596,25 +591,23 @@ class ThreeReplicasTest {
     String[] batch = Collections.nCopies(1_000, "x").toArray(String[]::new);
     String[] found = new String[1];
     await()
-        .until(
-            () -> {
-              String stream = "stream-" + UUID.randomUUID();
-              found[0] = stream;
-              for (int first = 1; first < DELETED; first += batch.length) {
-                journal.store(stream, first, batch);
-              }
-              c.pause();
-              await()
-                  .untilAsserted(
-                      () -> {
-                        journal.replay(stream, 1, 0, 0);
-                        journal.deleteTo(stream, DELETED);
-                      });
-              letWritesExpire(events);
-              c.resume();
-              cassandra.awaitAllUp(Patience.LIMIT);
-              return rows(c, events + ".events WHERE partition_nr = 0 AND", stream) == DELETED;
-            });
+        .until(() -> {
+          String stream = "stream-" + UUID.randomUUID();
+          found[0] = stream;
+          for (int first = 1; first < DELETED; first += batch.length) {
+            journal.store(stream, first, batch);
+          }
+          c.pause();
+          await()
+              .untilAsserted(() -> {
+                journal.replay(stream, 1, 0, 0);
+                journal.deleteTo(stream, DELETED);
+              });
+          letWritesExpire(events);
+          c.resume();
+          cassandra.awaitAllUp(Patience.LIMIT);
+          return rows(c, events + ".events WHERE partition_nr = 0 AND", stream) == DELETED;
+        });
     return found[0];
   }
 
@@ -654,10 +647,8 @@ class ThreeReplicasTest {
 
   @Test
   void requestsGoToTheLocalRackAndAnUnknownRackIsAWarning() {
-    LocalRacks.check(
-        more ->
-            TestConfig.journal(
-                CASSANDRA, keyspace, EveryNode.settings(cassandra) + SETTINGS + more));
+    LocalRacks.check(more ->
+        TestConfig.journal(CASSANDRA, keyspace, EveryNode.settings(cassandra) + SETTINGS + more));
     try (LoggedWarnings warnings = new LoggedWarnings();
         Application misplaced =
             new Application(

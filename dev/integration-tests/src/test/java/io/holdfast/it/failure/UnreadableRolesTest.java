@@ -121,12 +121,10 @@ class UnreadableRolesTest {
       cassandra.node(1).stop();
       // Cassandra remembers a role for two seconds.
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          failure(
-                              running.store(0).readStream("Order|1"), UnavailableException.class))
-                      .hasMessageContaining(UNREADABLE));
+          .untilAsserted(() ->
+              assertThat(
+                      failure(running.store(0).readStream("Order|1"), UnavailableException.class))
+                  .hasMessageContaining(UNREADABLE));
       awaitNoQuorum(running);
 
       try (TestCluster loggingIn = start("node");

@@ -33,11 +33,10 @@ record Answer(Outcome outcome, long lastSequenceNr, @Nullable Throwable failure)
   static CompletableFuture<Answer> of(CompletableFuture<Long> lastSequenceNr) {
     return lastSequenceNr
         .thenApply(Answer::acknowledged)
-        .exceptionallyCompose(
-            failure ->
-                failure.getCause() instanceof JournalException journal
-                    ? CompletableFuture.completedFuture(failed(outcome(journal), journal))
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            failure.getCause() instanceof JournalException journal
+                ? CompletableFuture.completedFuture(failed(outcome(journal), journal))
+                : CompletableFuture.failedFuture(failure));
   }
 
   private static Outcome outcome(JournalException failure) {

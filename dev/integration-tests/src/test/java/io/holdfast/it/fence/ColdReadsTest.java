@@ -112,17 +112,16 @@ class ColdReadsTest {
     assertThat(get(reader.store(0).readStream(LIMITED)).events()).hasSize(1);
 
     await()
-        .until(
-            () ->
-                CASSANDRA
-                        .session()
-                        .execute(
-                            "SELECT deleted_to FROM %s.streams WHERE persistence_id = ?"
-                                .formatted(keyspace),
-                            LIMITED)
-                        .all()
-                        .get(0)
-                        .getLong(0)
-                    == 3);
+        .until(() ->
+            CASSANDRA
+                    .session()
+                    .execute(
+                        "SELECT deleted_to FROM %s.streams WHERE persistence_id = ?"
+                            .formatted(keyspace),
+                        LIMITED)
+                    .all()
+                    .get(0)
+                    .getLong(0)
+                == 3);
   }
 }

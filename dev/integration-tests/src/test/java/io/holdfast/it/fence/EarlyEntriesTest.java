@@ -248,11 +248,10 @@ class EarlyEntriesTest {
     gate.holdRequests(held);
     Supplier<JournalSystem.Written> answer = writing.send(JournalSystem.atomic(id, 2, "2"));
     await()
-        .until(
-            () ->
-                WriterLogs.read(storage, writer).stream()
-                    .flatMap(row -> row.entries().stream())
-                    .anyMatch(entry -> entry.firstSequenceNr() == 2));
+        .until(() ->
+            WriterLogs.read(storage, writer).stream()
+                .flatMap(row -> row.entries().stream())
+                .anyMatch(entry -> entry.firstSequenceNr() == 2));
     await().until(() -> gate.heldAnswers() > 0);
     assertThat(get(storage.readBatch(id, 2))).isEmpty();
     return answer;
@@ -277,11 +276,10 @@ class EarlyEntriesTest {
 
   private List<String> names(List<FeedRow> events) {
     return events.stream()
-        .map(
-            event ->
-                event.row().persistenceId().substring(type.length() + 1)
-                    + " "
-                    + event.row().sequenceNr())
+        .map(event ->
+            event.row().persistenceId().substring(type.length() + 1)
+                + " "
+                + event.row().sequenceNr())
         .toList();
   }
 }

@@ -40,13 +40,10 @@ class KilledClaimersTest {
   }
 
   static Stream<Arguments> kinds() {
-    return Repetitions.of(
-        () -> {
-          long seed = Seeds.next();
-          return Arrays.stream(ContenderKind.values())
-              .map(kind -> Arguments.of(kind, seed))
-              .toList();
-        });
+    return Repetitions.of(() -> {
+      long seed = Seeds.next();
+      return Arrays.stream(ContenderKind.values()).map(kind -> Arguments.of(kind, seed)).toList();
+    });
   }
 
   @ParameterizedTest

@@ -130,17 +130,16 @@ class PersistentActorFailuresTest {
     }
     Map<Outcome, Integer> counts = new LinkedHashMap<>();
     try (PersistentActors elsewhere = start("")) {
-      answers.forEach(
-          (stream, answer) -> {
-            Outcome outcome = get(answer).outcome();
-            counts.merge(outcome, 1, Integer::sum);
-            List<String> stored = get(elsewhere.read(stream));
-            switch (outcome) {
-              case ACKNOWLEDGED -> assertThat(stored).containsExactly("a", "b", "c");
-              case UNAVAILABLE -> assertThat(stored).containsExactly("a");
-              case UNKNOWN -> assertThat(stored).isIn(List.of("a"), List.of("a", "b", "c"));
-            }
-          });
+      answers.forEach((stream, answer) -> {
+        Outcome outcome = get(answer).outcome();
+        counts.merge(outcome, 1, Integer::sum);
+        List<String> stored = get(elsewhere.read(stream));
+        switch (outcome) {
+          case ACKNOWLEDGED -> assertThat(stored).containsExactly("a", "b", "c");
+          case UNAVAILABLE -> assertThat(stored).containsExactly("a");
+          case UNKNOWN -> assertThat(stored).isIn(List.of("a"), List.of("a", "b", "c"));
+        }
+      });
     }
     assertThat(counts).containsKeys(Outcome.ACKNOWLEDGED, Outcome.UNAVAILABLE);
   }

@@ -57,12 +57,11 @@ final class PersistentActors implements Contender {
     Actor actor = actors.computeIfAbsent(stream, this::spawn);
     actor.failedRecovery().thenAccept(answer::completeExceptionally);
     actor.ref().tell(command.apply(answer));
-    return answer.whenComplete(
-        (result, failure) -> {
-          if (failure != null) {
-            actors.remove(stream, actor);
-          }
-        });
+    return answer.whenComplete((result, failure) -> {
+      if (failure != null) {
+        actors.remove(stream, actor);
+      }
+    });
   }
 
   @Override

@@ -112,11 +112,10 @@ class RoundTripsTest {
 
   private static void step(CqlRequest... together) throws IOException {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(gate.heldStatements())
-                    .flatMap(RoundTripsTest::kindsOf)
-                    .containsExactlyInAnyOrder(together));
+        .untilAsserted(() ->
+            assertThat(gate.heldStatements())
+                .flatMap(RoundTripsTest::kindsOf)
+                .containsExactlyInAnyOrder(together));
     gate.passHeld();
   }
 

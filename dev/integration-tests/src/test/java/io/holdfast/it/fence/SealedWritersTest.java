@@ -151,10 +151,9 @@ class SealedWritersTest {
   /** The protocol's requests for a stream, without fence reads. */
   private static List<CqlRequest> requestsFor(String stream) {
     return REQUESTS.stream()
-        .flatMap(
-            request ->
-                Arrays.stream(CqlRequest.values())
-                    .filter(kind -> kind != CqlRequest.FENCE_READ && kind.of(stream).test(request)))
+        .flatMap(request ->
+            Arrays.stream(CqlRequest.values())
+                .filter(kind -> kind != CqlRequest.FENCE_READ && kind.of(stream).test(request)))
         .toList();
   }
 

@@ -90,11 +90,10 @@ class ShutdownTest {
       List<CompletableFuture<Answer>> late = new ArrayList<>();
       await()
           .pollInterval(IterativePollInterval.iterative(pause -> pause.plusMillis(100)))
-          .until(
-              () -> {
-                late.add(append(others.remove(), "late"));
-                return late.stream().anyMatch(ShutdownTest::isRefused);
-              });
+          .until(() -> {
+            late.add(append(others.remove(), "late"));
+            return late.stream().anyMatch(ShutdownTest::isRefused);
+          });
       assertThat(ended).isNotDone();
       assertThat(underWay).isNotDone();
       gate.thaw();
@@ -121,11 +120,10 @@ class ShutdownTest {
 
     ActorSystem later = start("");
     try {
-      acknowledged.forEach(
-          (stream, texts) ->
-              assertThat(read(later, stream))
-                  .startsWith(texts.toArray(String[]::new))
-                  .hasSizeLessThanOrEqualTo(texts.size() + 1));
+      acknowledged.forEach((stream, texts) ->
+          assertThat(read(later, stream))
+              .startsWith(texts.toArray(String[]::new))
+              .hasSizeLessThanOrEqualTo(texts.size() + 1));
     } finally {
       Stages.end(later);
     }
@@ -148,14 +146,13 @@ class ShutdownTest {
       String text = "text " + mine.size();
       var unused =
           append(actor, text)
-              .thenAccept(
-                  answer -> {
-                    if (answer.isAcknowledged()) {
-                      mine.add(text);
-                      acknowledged.put(stream, List.copyOf(mine));
-                      next();
-                    }
-                  });
+              .thenAccept(answer -> {
+                if (answer.isAcknowledged()) {
+                  mine.add(text);
+                  acknowledged.put(stream, List.copyOf(mine));
+                  next();
+                }
+              });
     }
   }
 }

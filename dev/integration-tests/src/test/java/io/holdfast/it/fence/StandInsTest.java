@@ -273,11 +273,10 @@ class StandInsTest {
             return repeatedAt;
           });
       await()
-          .until(
-              () -> {
-                IntStream.range(0, 40).forEach(i -> get(append(a, "m" + i * 7_919)));
-                return hanging.size() >= 6;
-              });
+          .until(() -> {
+            IntStream.range(0, 40).forEach(i -> get(append(a, "m" + i * 7_919)));
+            return hanging.size() >= 6;
+          });
 
       link(a, List.of(b), false);
       await().until(() -> !Cluster.get(a.system()).state().unreachable().isEmpty());
@@ -308,14 +307,12 @@ class StandInsTest {
   private static void appendToAll(Node node, long version) {
     List<CompletionStage<Long>> sent =
         STREAMS.stream()
-            .map(
-                stream ->
-                    stream.hashCode() % 2 == 0
-                        ? batch(stream)
-                        : batch(stream).withExpectedVersion(version - 1))
-            .map(
-                batch ->
-                    node.store().appendBatch(batch).thenApply(result -> result.currentVersion()))
+            .map(stream ->
+                stream.hashCode() % 2 == 0
+                    ? batch(stream)
+                    : batch(stream).withExpectedVersion(version - 1))
+            .map(batch ->
+                node.store().appendBatch(batch).thenApply(result -> result.currentVersion()))
             .toList();
     sent.forEach(appended -> assertThat(get(appended)).isEqualTo(version));
   }

@@ -97,10 +97,9 @@ class UnknownThenReadTest {
     VERSION((on, id) -> on.getStreamVersion(id).thenApply(version -> version > 0)),
     EXISTENCE(EventStore::streamExists),
     INFO((on, id) -> on.getStreamInfo(id).thenApply(info -> info.version() > 0)),
-    CONFLICT(
-        (on, id) ->
-            on.tryAppend(nothing(id).withExpectedVersion(ExpectedVersion.streamExists()))
-                .thenApply(outcome -> !(outcome instanceof AppendOutcome.Conflict)));
+    CONFLICT((on, id) ->
+        on.tryAppend(nothing(id).withExpectedVersion(ExpectedVersion.streamExists()))
+            .thenApply(outcome -> !(outcome instanceof AppendOutcome.Conflict)));
 
     @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
     private final BiFunction<EventStore, String, CompletionStage<Boolean>> ask;

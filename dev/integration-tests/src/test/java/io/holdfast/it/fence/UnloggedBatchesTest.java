@@ -163,16 +163,15 @@ class UnloggedBatchesTest {
       }
 
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(FEED)
-                      .containsOnlyOnce(
-                          "withdrawn 1",
-                          "deposited 1",
-                          "half claimed 1",
-                          "truncated 3",
-                          "first write 1",
-                          "unanswered 1"));
+          .untilAsserted(() ->
+              assertThat(FEED)
+                  .containsOnlyOnce(
+                      "withdrawn 1",
+                      "deposited 1",
+                      "half claimed 1",
+                      "truncated 3",
+                      "first write 1",
+                      "unanswered 1"));
 
       await().until(() -> owner("undecided").claimed());
       assertThat(get(storage.decide(undecided, Decision.COMMIT))).isEqualTo(Decision.ABORT);
@@ -196,10 +195,9 @@ class UnloggedBatchesTest {
       ending.journal().stop();
 
       await()
-          .until(
-              () ->
-                  get(storage.readWriters(1)).stream()
-                      .anyMatch(entry -> entry.id().equals(writer) && entry.end().isPresent()));
+          .until(() ->
+              get(storage.readWriters(1)).stream()
+                  .anyMatch(entry -> entry.id().equals(writer) && entry.end().isPresent()));
       assertThat(owner("at the end").writer()).isNotEqualTo(writer);
       await().until(() -> FEED.contains("at the end 1"));
     }

@@ -274,25 +274,23 @@ class ChangedSchemaTest {
         AtomicInteger ofWriter = countTruncationChecks(toWriter);
         AtomicInteger ofIdle = countTruncationChecks(toIdle);
         await()
-            .until(
-                () ->
-                    append(writer, STREAMS.get(0)).failure().isEmpty()
-                        && ofWriter.get() > 5 * (ofIdle.get() + 1));
+            .until(() ->
+                append(writer, STREAMS.get(0)).failure().isEmpty()
+                    && ofWriter.get() > 5 * (ofIdle.get() + 1));
       }
 
       execute("TRUNCATE shop.events");
       long truncated = System.nanoTime();
       AtomicLong acknowledged = new AtomicLong(truncated);
       await()
-          .until(
-              () -> {
-                var unused =
-                    writer
-                        .store()
-                        .appendBatch(batch(STREAMS.get(0)))
-                        .thenRun(() -> acknowledged.set(System.nanoTime()));
-                return health(writer).recentProblems().containsKey("node-unfit");
-              });
+          .until(() -> {
+            var unused =
+                writer
+                    .store()
+                    .appendBatch(batch(STREAMS.get(0)))
+                    .thenRun(() -> acknowledged.set(System.nanoTime()));
+            return health(writer).recentProblems().containsKey("node-unfit");
+          });
       System.out.println(
           "The last acknowledgement came after "
               + Duration.ofNanos(acknowledged.get() - truncated));

@@ -164,11 +164,10 @@ class DisagreeingNodesTest {
       }
       AtomicInteger versions = new AtomicInteger();
       await()
-          .until(
-              () -> {
-                appendToAll(healthy, versions.incrementAndGet());
-                return handling.contains(wrong);
-              });
+          .until(() -> {
+            appendToAll(healthy, versions.incrementAndGet());
+            return handling.contains(wrong);
+          });
 
       assertThat(append(withStoreOfTenant(wrong), "Order|1").failure()).isPresent();
       carts.awaitEndOn(wrong);
@@ -187,17 +186,16 @@ class DisagreeingNodesTest {
         TestCluster.start(CASSANDRA, keyspace, 1, "pekko.cluster.roles = [a]")) {
       appendToAll(cluster.node(0), 1);
       Map.of("number-of-shards", "7", "entity-type", "other", "role", "a")
-          .forEach(
-              (name, value) -> {
-                Node wrong =
-                    cluster.addNode(
-                        "holdfast.event-store.%s = %s\n%s"
-                            .formatted(
-                                name,
-                                value,
-                                "pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 1500 ms"));
-                assertUnfit(wrong, "%s is '%s' here".formatted(name, value));
-              });
+          .forEach((name, value) -> {
+            Node wrong =
+                cluster.addNode(
+                    "holdfast.event-store.%s = %s\n%s"
+                        .formatted(
+                            name,
+                            value,
+                            "pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 1500 ms"));
+            assertUnfit(wrong, "%s is '%s' here".formatted(name, value));
+          });
       appendToAll(cluster.node(0), 2);
     }
   }
@@ -251,10 +249,8 @@ class DisagreeingNodesTest {
       for (JournalSystem journal : List.of(one, two)) {
         HoldfastHealthCheck check = new HoldfastHealthCheck(journal.system());
         await()
-            .untilAsserted(
-                () ->
-                    assertThat(check.recentProblems().get("stores-differ"))
-                        .contains(keyspace, other));
+            .untilAsserted(() ->
+                assertThat(check.recentProblems().get("stores-differ")).contains(keyspace, other));
         assertThat(get(check.problem())).isEmpty();
         journal.store("a", 2, "2");
       }

@@ -81,10 +81,9 @@ class LostCassandraTest {
 
   private static void awaitStreamsOn(Node node) {
     await()
-        .until(
-            () -> {
-              get(node.store().getStreamVersions(STREAMS));
-              return !hosted(node).isEmpty();
-            });
+        .until(() -> {
+          get(node.store().getStreamVersions(STREAMS));
+          return !hosted(node).isEmpty();
+        });
   }
 }

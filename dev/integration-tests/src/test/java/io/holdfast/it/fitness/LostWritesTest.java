@@ -233,11 +233,10 @@ class LostWritesTest {
   private void awaitRecord(int lines) {
     String settings = "SELECT name, value FROM %s.settings".formatted(keyspace);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(CASSANDRA.session().execute(settings).all())
-                    .filteredOn(row -> String.valueOf(row.getString(0)).startsWith("damage-"))
-                    .anySatisfy(row -> assertThat(row.getString(1)).hasLineCount(lines)));
+        .untilAsserted(() ->
+            assertThat(CASSANDRA.session().execute(settings).all())
+                .filteredOn(row -> String.valueOf(row.getString(0)).startsWith("damage-"))
+                .anySatisfy(row -> assertThat(row.getString(1)).hasLineCount(lines)));
   }
 
   @Test
@@ -284,18 +283,15 @@ class LostWritesTest {
       loseEvents();
       CassandraStorage storage = CassandraStorage.of(idle.system(), "holdfast");
       await()
-          .until(
-              () -> {
-                storage.agreement().compareMembers();
-                return storage.agreement().hasListedMembers();
-              });
+          .until(() -> {
+            storage.agreement().compareMembers();
+            return storage.agreement().hasListedMembers();
+          });
       relay.cut();
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(new HoldfastHealthCheck(idle.system()).recentProblems())
-                      .hasEntrySatisfying(
-                          "events-missing", text -> assertThat(text).contains(LOST)));
+          .untilAsserted(() ->
+              assertThat(new HoldfastHealthCheck(idle.system()).recentProblems())
+                  .hasEntrySatisfying("events-missing", text -> assertThat(text).contains(LOST)));
     }
   }
 

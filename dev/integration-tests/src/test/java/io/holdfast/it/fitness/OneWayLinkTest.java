@@ -52,11 +52,10 @@ class OneWayLinkTest {
       long began = System.nanoTime();
       await()
           .pollInterval(Duration.ofMillis(300))
-          .until(
-              () -> {
-                nodes.forEach(node -> call(node, calls));
-                return System.nanoTime() - began > CUT.toNanos();
-              });
+          .until(() -> {
+            nodes.forEach(node -> call(node, calls));
+            return System.nanoTime() - began > CUT.toNanos();
+          });
       throttleOneWay(nodes.get(0), nodes.get(1), /* isUp= */ true);
 
       assertThat(

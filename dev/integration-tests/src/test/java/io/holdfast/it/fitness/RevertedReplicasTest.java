@@ -66,9 +66,9 @@ class RevertedReplicasTest {
 
   private static String settingsFor(EmbeddedCassandra replica) {
     return """
-        datastax-java-driver.basic.contact-points = ["%s:%s"]
-        holdfast.cassandra.schema.replication.replication_factor = 2
-        """
+    datastax-java-driver.basic.contact-points = ["%s:%s"]
+    holdfast.cassandra.schema.replication.replication_factor = 2
+    """
         .formatted(replica.contactPoint().getHostString(), replica.contactPoint().getPort());
   }
 

@@ -73,14 +73,12 @@ class RevertedVolumeTest {
 
   private static void assertNoticesLoss(Node node) {
     await()
-        .until(
-            () ->
-                append(node, STREAMS.get(0))
-                    .failure()
-                    .orElseThrow(
-                        () -> new AssertionError("an append was acknowledged after the loss"))
-                    .toString()
-                    .contains("has lost writes"));
+        .until(() ->
+            append(node, STREAMS.get(0))
+                .failure()
+                .orElseThrow(() -> new AssertionError("an append was acknowledged after the loss"))
+                .toString()
+                .contains("has lost writes"));
   }
 
   @Test
@@ -103,10 +101,9 @@ class RevertedVolumeTest {
       gate.kill();
       revert(cassandra);
       await()
-          .until(
-              () ->
-                  hosted(writer).isEmpty()
-                      || Nodes.health(idle).recentProblems().containsKey("node-unfit"));
+          .until(() ->
+              hosted(writer).isEmpty()
+                  || Nodes.health(idle).recentProblems().containsKey("node-unfit"));
       assertNoticesLoss(idle);
     }
   }

@@ -66,12 +66,11 @@ class AsyncSerializerTest {
     String id = newId();
     Hold second = LateSerializer.hold("second of " + id);
     CompletableFuture<Written> write =
-        inOwnThread(
-            () ->
-                journal.write(
-                    JournalSystem.atomic(id, 1, "first"),
-                    JournalSystem.atomic(id, 2, "second of " + id, "third"),
-                    JournalSystem.atomic(id, 4, "fourth")));
+        inOwnThread(() ->
+            journal.write(
+                JournalSystem.atomic(id, 1, "first"),
+                JournalSystem.atomic(id, 2, "second of " + id, "third"),
+                JournalSystem.atomic(id, 4, "fourth")));
     second.awaitReached();
     String other = newId();
     journal.store(other, 1, "other");

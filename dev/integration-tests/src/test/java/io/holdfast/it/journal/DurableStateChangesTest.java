@@ -282,10 +282,9 @@ class DurableStateChangesTest {
               queries.currentChangesBySlices(
                   type, range.first(), range.second(), Offset.noOffset()));
       assertThat(part)
-          .allSatisfy(
-              change ->
-                  assertThat(queries.sliceForPersistenceId(change.persistenceId()))
-                      .isBetween(range.first(), range.second()));
+          .allSatisfy(change ->
+              assertThat(queries.sliceForPersistenceId(change.persistenceId()))
+                  .isBetween(range.first(), range.second()));
       found.addAll(texts(part));
     }
     assertThat(found).containsExactlyInAnyOrderElementsOf(stored);

@@ -373,23 +373,21 @@ class DurableStateTest {
     StateWriter writer = new StateWriter(states, shared);
     StateWriter late = new StateWriter(otherStates, shared);
     CompletableFuture<Void> here =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; i < 30; i++) {
-                writer.add("here-" + i);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 30; i++) {
+            writer.add("here-" + i);
+          }
+        });
     CompletableFuture<Void> there =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; i < 30; i++) {
-                if (i % 3 > 0) {
-                  gate.timeOut(writeOf(shared), i % 3 == 1 ? Side.BEFORE : Side.AFTER);
-                }
-                late.add("there-" + i);
-                passLate();
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 30; i++) {
+            if (i % 3 > 0) {
+              gate.timeOut(writeOf(shared), i % 3 == 1 ? Side.BEFORE : Side.AFTER);
+            }
+            late.add("there-" + i);
+            passLate();
+          }
+        });
     get(here);
     get(there);
     writer.assertNothingIsLost();

@@ -92,9 +92,8 @@ class GroupedWritesTest {
       get(
           CompletableFuture.allOf(
               IntStream.range(0, 2_000)
-                  .mapToObj(
-                      stream ->
-                          storage.announce(id(stream), Bid.birth(birth)).toCompletableFuture())
+                  .mapToObj(stream ->
+                      storage.announce(id(stream), Bid.birth(birth)).toCompletableFuture())
                   .toArray(CompletableFuture[]::new)));
       assertThat(QueryLog.BATCH_SIZES).isNotEmpty().allMatch(size -> size <= 20);
     }
@@ -106,11 +105,10 @@ class GroupedWritesTest {
     // Cassandra takes no request for several partitions that is above 50 KiB.
     try (JournalSystem journal = start("holdfast.advanced.write-groups.max-bytes = 1 MiB")) {
       assertThat(writeUntilSomeShareARequest(journal, 20_000, 3))
-          .allSatisfy(
-              answer -> {
-                assertThat(answer.failure()).isNull();
-                assertThat(answer.stored()).hasSize(1);
-              });
+          .allSatisfy(answer -> {
+            assertThat(answer.failure()).isNull();
+            assertThat(answer.stored()).hasSize(1);
+          });
     }
   }
 
@@ -162,11 +160,10 @@ class GroupedWritesTest {
   private List<Written> writeUntilSomeShareARequest(JournalSystem journal, int bytes, int least) {
     List<Written> all = new ArrayList<>();
     await()
-        .until(
-            () -> {
-              all.addAll(writeAtOnce(journal, bytes, all.size() / STREAMS + 1));
-              return QueryLog.BATCH_SIZES.stream().anyMatch(size -> size >= least);
-            });
+        .until(() -> {
+          all.addAll(writeAtOnce(journal, bytes, all.size() / STREAMS + 1));
+          return QueryLog.BATCH_SIZES.stream().anyMatch(size -> size >= least);
+        });
     return all;
   }
 
@@ -176,10 +173,9 @@ class GroupedWritesTest {
     try {
       List<CompletableFuture<List<Written>>> all =
           IntStream.range(0, STREAMS)
-              .mapToObj(
-                  stream ->
-                      CompletableFuture.supplyAsync(
-                          () -> write(journal, stream, bytes, firstSequenceNr), threads))
+              .mapToObj(stream ->
+                  CompletableFuture.supplyAsync(
+                      () -> write(journal, stream, bytes, firstSequenceNr), threads))
               .toList();
       return all.stream().flatMap(answers -> answers.join().stream()).toList();
     } finally {

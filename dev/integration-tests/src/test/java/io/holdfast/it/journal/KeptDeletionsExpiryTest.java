@@ -103,23 +103,21 @@ class KeptDeletionsExpiryTest {
         all.add(JournalSystem.start(CASSANDRA, keyspace, keep("1 day") + QueryLog.SETTING));
       }
       await()
-          .until(
-              () ->
-                  CASSANDRA
-                          .session()
-                          .execute(
-                              "SELECT * FROM %s.streams WHERE deleted_to = 1 ALLOW FILTERING"
-                                  .formatted(keyspace))
-                          .all()
-                          .size()
-                      == 20);
+          .until(() ->
+              CASSANDRA
+                      .session()
+                      .execute(
+                          "SELECT * FROM %s.streams WHERE deleted_to = 1 ALLOW FILTERING"
+                              .formatted(keyspace))
+                      .all()
+                      .size()
+                  == 20);
       for (JournalSystem node : all) {
         boolean isFree =
             get(
                 CassandraStorage.of(node.system(), "holdfast")
-                    .with(
-                        tables ->
-                            tables.settings().takeExpiryScan(Instant.now(), Duration.ofHours(6))));
+                    .with(tables ->
+                        tables.settings().takeExpiryScan(Instant.now(), Duration.ofHours(6))));
         assertThat(isFree).isFalse();
       }
       long pages =

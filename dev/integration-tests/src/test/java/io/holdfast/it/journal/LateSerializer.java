@@ -88,21 +88,19 @@ public final class LateSerializer extends AsyncSerializerWithStringManifestCS {
       throw new IllegalArgumentException("no bytes for " + event);
     }
     return pass(text)
-        .thenCompose(
-            done ->
-                ((TestEvent) event).refused()
-                    ? failedFuture(new IllegalArgumentException("no bytes for " + event))
-                    : completedFuture(text.getBytes(UTF_8)));
+        .thenCompose(done ->
+            ((TestEvent) event).refused()
+                ? failedFuture(new IllegalArgumentException("no bytes for " + event))
+                : completedFuture(text.getBytes(UTF_8)));
   }
 
   @Override
   public CompletionStage<Object> fromBinaryAsyncCS(byte[] bytes, String manifest) {
     String text = new String(bytes, UTF_8);
     return pass(text)
-        .thenCompose(
-            done ->
-                text.equals(UNREADABLE)
-                    ? failedFuture(new IllegalStateException("cannot read " + text))
-                    : completedFuture(new TestEvent(text)));
+        .thenCompose(done ->
+            text.equals(UNREADABLE)
+                ? failedFuture(new IllegalStateException("cannot read " + text))
+                : completedFuture(new TestEvent(text)));
   }
 }

@@ -70,27 +70,25 @@ class PartitionBordersTest {
       }
     }
     try (JournalSystem second = JournalSystem.start(CASSANDRA, keyspace, settings)) {
-      histories.forEach(
-          (id, history) -> {
-            assertHistory(second, id, history);
-            append(second, id, history, partitionSize);
-            append(second, id, history, 1);
-            second.deleteTo(id, history.size() / 2);
-          });
+      histories.forEach((id, history) -> {
+        assertHistory(second, id, history);
+        append(second, id, history, partitionSize);
+        append(second, id, history, 1);
+        second.deleteTo(id, history.size() / 2);
+      });
     }
     String forgetful = settings + "\nholdfast.advanced.journal.max-remembered-streams = 0";
     try (JournalSystem third = JournalSystem.start(CASSANDRA, keyspace, forgetful)) {
-      histories.forEach(
-          (id, history) -> {
-            int deleted = history.size() / 2;
-            Replayed replayed = third.replay(id);
-            assertThat(replayed.texts()).as(id).isEqualTo(history.subList(deleted, history.size()));
-            assertThat(replayed.highestSequenceNr()).as(id).isEqualTo(history.size());
-            third.deleteTo(id, Long.MAX_VALUE);
-            append(third, id, history, partitionSize);
-            assertThat(third.replay(id).texts()).as(id).hasSize(partitionSize);
-            assertThat(third.replay(id).highestSequenceNr()).as(id).isEqualTo(history.size());
-          });
+      histories.forEach((id, history) -> {
+        int deleted = history.size() / 2;
+        Replayed replayed = third.replay(id);
+        assertThat(replayed.texts()).as(id).isEqualTo(history.subList(deleted, history.size()));
+        assertThat(replayed.highestSequenceNr()).as(id).isEqualTo(history.size());
+        third.deleteTo(id, Long.MAX_VALUE);
+        append(third, id, history, partitionSize);
+        assertThat(third.replay(id).texts()).as(id).hasSize(partitionSize);
+        assertThat(third.replay(id).highestSequenceNr()).as(id).isEqualTo(history.size());
+      });
     }
   }
 }

@@ -122,10 +122,9 @@ class PersistenceIdsTest {
     failures.add(journal.recoveryFailure(id));
     failures.add(journal.deletionFailure(id, 1));
     assertThat(failures)
-        .allSatisfy(
-            failure ->
-                assertThat(failure)
-                    .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("persistence id"));
+        .allSatisfy(failure ->
+            assertThat(failure)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("persistence id"));
   }
 }

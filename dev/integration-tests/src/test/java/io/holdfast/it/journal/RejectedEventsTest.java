@@ -88,19 +88,18 @@ class RejectedEventsTest {
 
   private static void assertFoundAgain(String keyspace, Map<String, String> patternsById) {
     try (JournalSystem other = JournalSystem.start(CASSANDRA, keyspace, SETTINGS)) {
-      patternsById.forEach(
-          (id, pattern) -> {
-            List<Long> expected = stored(pattern);
-            long highest = pattern.length();
-            Replayed replayed = other.replay(id);
-            assertThat(replayed.sequenceNrs()).as(id).isEqualTo(expected);
-            assertThat(replayed.highestSequenceNr()).as(id).isEqualTo(highest);
-            other.store(id, highest + 1, "after");
-            assertThat(other.replay(id).sequenceNrs())
-                .as(id)
-                .hasSize(expected.size() + 1)
-                .endsWith(highest + 1);
-          });
+      patternsById.forEach((id, pattern) -> {
+        List<Long> expected = stored(pattern);
+        long highest = pattern.length();
+        Replayed replayed = other.replay(id);
+        assertThat(replayed.sequenceNrs()).as(id).isEqualTo(expected);
+        assertThat(replayed.highestSequenceNr()).as(id).isEqualTo(highest);
+        other.store(id, highest + 1, "after");
+        assertThat(other.replay(id).sequenceNrs())
+            .as(id)
+            .hasSize(expected.size() + 1)
+            .endsWith(highest + 1);
+      });
     }
   }
 

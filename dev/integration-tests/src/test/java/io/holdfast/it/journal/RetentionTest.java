@@ -93,11 +93,10 @@ class RetentionTest {
         long latest = next / EVENTS_TO_A_SNAPSHOT * EVENTS_TO_A_SNAPSHOT;
         long firstKept = latest - KEPT_SNAPSHOTS * EVENTS_TO_A_SNAPSHOT;
         await()
-            .untilAsserted(
-                () -> {
-                  assertThat(count(keyspace, "snapshots")).isLessThanOrEqualTo(KEPT_SNAPSHOTS + 1);
-                  assertThat(count(keyspace, "events WHERE seq_nr <= " + firstKept)).isZero();
-                });
+            .untilAsserted(() -> {
+              assertThat(count(keyspace, "snapshots")).isLessThanOrEqualTo(KEPT_SNAPSHOTS + 1);
+              assertThat(count(keyspace, "events WHERE seq_nr <= " + firstKept)).isZero();
+            });
       } finally {
         kit.shutdownTestKit();
       }

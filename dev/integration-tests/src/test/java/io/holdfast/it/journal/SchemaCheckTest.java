@@ -194,13 +194,12 @@ class SchemaCheckTest {
       journal.store(newStream(), 1, "1");
       replicate("SimpleStrategy", "replication_factor", "3");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(journal.recoveryFailure("a"))
-                      .hasMessageContainingAll(
-                          "'%s' was changed while this node ran".formatted(keyspace),
-                          "class=SimpleStrategy, replication_factor=1",
-                          "nodetool repair -full " + keyspace));
+          .untilAsserted(() ->
+              assertThat(journal.recoveryFailure("a"))
+                  .hasMessageContainingAll(
+                      "'%s' was changed while this node ran".formatted(keyspace),
+                      "class=SimpleStrategy, replication_factor=1",
+                      "nodetool repair -full " + keyspace));
     }
     replicate("SimpleStrategy", "replication_factor", "1");
     assertStarts();
@@ -217,11 +216,10 @@ class SchemaCheckTest {
         next.store("b", 1, "1");
       }
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(journal.recoveryFailure("a"))
-                      .hasMessageContaining(
-                          "'%s' was dropped while this node ran".formatted(keyspace)));
+          .untilAsserted(() ->
+              assertThat(journal.recoveryFailure("a"))
+                  .hasMessageContaining(
+                      "'%s' was dropped while this node ran".formatted(keyspace)));
       journal.write(JournalSystem.atomic("a", 2, "2")).assertUnavailable();
     }
     try (JournalSystem journal = start("")) {

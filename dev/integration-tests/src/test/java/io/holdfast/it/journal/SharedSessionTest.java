@@ -155,11 +155,10 @@ class SharedSessionTest {
         JournalSystem journal =
             JournalSystem.start(CASSANDRA, keyspace, NOWHERE, new SessionSetup(session))) {
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(journal.recoveryFailure("a"))
-                      .hasMessageContainingAll(
-                          "no data centre 'elsewhere'", "[" + CASSANDRA.localDatacenter() + "]"));
+          .untilAsserted(() ->
+              assertThat(journal.recoveryFailure("a"))
+                  .hasMessageContainingAll(
+                      "no data centre 'elsewhere'", "[" + CASSANDRA.localDatacenter() + "]"));
     }
   }
 
@@ -171,10 +170,9 @@ class SharedSessionTest {
         JournalSystem journal =
             JournalSystem.start(CASSANDRA, keyspace, NOWHERE, new SessionSetup(session))) {
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(journal.recoveryFailure("a"))
-                      .hasMessageContainingAll(keyspace, "refreshed-keyspaces"));
+          .untilAsserted(() ->
+              assertThat(journal.recoveryFailure("a"))
+                  .hasMessageContainingAll(keyspace, "refreshed-keyspaces"));
     }
   }
 }

@@ -297,20 +297,19 @@ class SnapshotStoreTest {
         .execute(
             "SELECT timestamp, chunks, ser_id, ser_manifest, payload FROM %s.snapshots WHERE persistence_id = '%s'"
                 .formatted(keyspace, id))
-        .forEach(
-            row ->
-                CASSANDRA
-                    .session()
-                    .execute(
-                        "INSERT INTO %s.snapshots (persistence_id, seq_nr, snapshot_id, timestamp, chunks, ser_id, ser_manifest, payload) VALUES (?, 5, ?, ?, ?, ?, ?, ?)%s"
-                            .formatted(keyspace, writeTime),
-                        id,
-                        copy,
-                        row.getInstant(0),
-                        row.getInt(1),
-                        row.getInt(2),
-                        row.getString(3),
-                        row.getByteBuffer(4)));
+        .forEach(row ->
+            CASSANDRA
+                .session()
+                .execute(
+                    "INSERT INTO %s.snapshots (persistence_id, seq_nr, snapshot_id, timestamp, chunks, ser_id, ser_manifest, payload) VALUES (?, 5, ?, ?, ?, ?, ?, ?)%s"
+                        .formatted(keyspace, writeTime),
+                    id,
+                    copy,
+                    row.getInstant(0),
+                    row.getInt(1),
+                    row.getInt(2),
+                    row.getString(3),
+                    row.getByteBuffer(4)));
     return copy;
   }
 

@@ -142,15 +142,14 @@ class StartFailuresTest {
       String[] expected = causes.toArray(String[]::new);
       // On a busy machine, the first may be told that nothing has answered yet.
       await()
-          .untilAsserted(
-              () -> {
-                Throwable recovery = journal.recoveryFailure("a");
-                assertThat(((JournalException) recovery).outcome()).isEqualTo(Outcome.UNAVAILABLE);
-                assertThat(recovery).hasMessageContainingAll(expected);
-                assertThat(journal.write(JournalSystem.atomic("a", 1, "1")).failure())
-                    .hasMessageContainingAll(expected);
-                assertThat(journal.deletionFailure("a", 1)).hasMessageContainingAll(expected);
-              });
+          .untilAsserted(() -> {
+            Throwable recovery = journal.recoveryFailure("a");
+            assertThat(((JournalException) recovery).outcome()).isEqualTo(Outcome.UNAVAILABLE);
+            assertThat(recovery).hasMessageContainingAll(expected);
+            assertThat(journal.write(JournalSystem.atomic("a", 1, "1")).failure())
+                .hasMessageContainingAll(expected);
+            assertThat(journal.deletionFailure("a", 1)).hasMessageContainingAll(expected);
+          });
     }
   }
 
@@ -173,10 +172,9 @@ class StartFailuresTest {
         TestCluster.start(CASSANDRA, CASSANDRA.newKeyspaceName(), 1, NO_PATIENCE + settings)) {
       AppendEventInput<?> event = AppendEventInput.of("stream", "Noted", "text");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(failure(cluster.store(0).append(event), UnavailableException.class))
-                      .hasMessageContaining(cause));
+          .untilAsserted(() ->
+              assertThat(failure(cluster.store(0).append(event), UnavailableException.class))
+                  .hasMessageContaining(cause));
     }
   }
 
@@ -198,15 +196,14 @@ class StartFailuresTest {
           }
           """;
       Map<String, String> causes = Map.of("", "requires authentication", wrong, "are incorrect");
-      causes.forEach(
-          (credentials, cause) -> {
-            try (JournalSystem journal =
-                JournalSystem.start(
-                    CASSANDRA, CASSANDRA.newKeyspaceName(), NO_PATIENCE + contact + credentials)) {
-              awaitFailure(journal, cause, "Check datastax-java-driver.advanced.auth-provider.");
-              assertThat(journal.recoveryFailure("a")).hasMessageNotContaining("secret");
-            }
-          });
+      causes.forEach((credentials, cause) -> {
+        try (JournalSystem journal =
+            JournalSystem.start(
+                CASSANDRA, CASSANDRA.newKeyspaceName(), NO_PATIENCE + contact + credentials)) {
+          awaitFailure(journal, cause, "Check datastax-java-driver.advanced.auth-provider.");
+          assertThat(journal.recoveryFailure("a")).hasMessageNotContaining("secret");
+        }
+      });
     }
   }
 
@@ -255,10 +252,8 @@ class StartFailuresTest {
                 """
                     .formatted(server.port()))) {
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(journal.recoveryFailure("a"))
-                      .hasMessageContaining("is not ready, after"));
+          .untilAsserted(() ->
+              assertThat(journal.recoveryFailure("a")).hasMessageContaining("is not ready, after"));
       await().until(server::hasASecondConnection);
     }
   }
@@ -352,27 +347,25 @@ class StartFailuresTest {
         Map.of(
             "holdfast.snapshot-store.chunk-size = 0", "holdfast.snapshot-store.chunk-size",
             "holdfast.cassandra.keyspace = with-hyphen", "holdfast.cassandra.keyspace");
-    wrong.forEach(
-        (settings, cause) -> {
-          try (JournalSystem journal =
-              JournalSystem.start(CASSANDRA, CASSANDRA.newKeyspaceName(), settings)) {
-            ActorRef store =
-                Persistence.get(journal.system())
-                    .snapshotStoreFor("holdfast.snapshot-store", ConfigFactory.empty());
-            TestKit actor = new TestKit(journal.system());
-            store.tell(
-                new SnapshotProtocol.LoadSnapshot(
-                    "a", SnapshotSelectionCriteria.latest(), Long.MAX_VALUE),
-                actor.getRef());
-            assertThat(
-                    actor.expectMsgClass(ANSWER, SnapshotProtocol.LoadSnapshotFailed.class).cause())
-                .hasMessageContaining(cause);
-            store.tell(
-                new SnapshotProtocol.SaveSnapshot(new SnapshotMetadata("a", 1, 1), "state"),
-                actor.getRef());
-            assertThat(actor.expectMsgClass(ANSWER, SaveSnapshotFailure.class).cause())
-                .hasMessageContaining(cause);
-          }
-        });
+    wrong.forEach((settings, cause) -> {
+      try (JournalSystem journal =
+          JournalSystem.start(CASSANDRA, CASSANDRA.newKeyspaceName(), settings)) {
+        ActorRef store =
+            Persistence.get(journal.system())
+                .snapshotStoreFor("holdfast.snapshot-store", ConfigFactory.empty());
+        TestKit actor = new TestKit(journal.system());
+        store.tell(
+            new SnapshotProtocol.LoadSnapshot(
+                "a", SnapshotSelectionCriteria.latest(), Long.MAX_VALUE),
+            actor.getRef());
+        assertThat(actor.expectMsgClass(ANSWER, SnapshotProtocol.LoadSnapshotFailed.class).cause())
+            .hasMessageContaining(cause);
+        store.tell(
+            new SnapshotProtocol.SaveSnapshot(new SnapshotMetadata("a", 1, 1), "state"),
+            actor.getRef());
+        assertThat(actor.expectMsgClass(ANSWER, SaveSnapshotFailure.class).cause())
+            .hasMessageContaining(cause);
+      }
+    });
   }
 }

@@ -132,9 +132,8 @@ class UnreadableMetadataTest {
 
   private void assertUnreadable(String id, String reason) {
     assertThatThrownBy(() -> run(node, id)).hasMessageContainingAll(id, "its metadata", reason);
-    assertThatThrownBy(
-            () ->
-                get(Diary.queries(node).currentEventsByPersistenceId(id, 1, 1).run(node.system())))
+    assertThatThrownBy(() ->
+            get(Diary.queries(node).currentEventsByPersistenceId(id, 1, 1).run(node.system())))
         .hasMessageContainingAll(id, "its metadata", reason);
   }
 

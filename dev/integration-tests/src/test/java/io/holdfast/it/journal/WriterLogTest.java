@@ -104,11 +104,10 @@ class WriterLogTest {
           .extracting(e -> e.firstSequenceNr() + "-" + e.lastSequenceNr() + " " + e.tags().size())
           .containsExactly("1-1 0", "2-3 0", "4-4 2");
       assertThat(entries)
-          .allSatisfy(
-              entry -> {
-                assertThat(entry.persistenceId()).isEqualTo(id);
-                assertThat(entry.eventTypes()).hasSize(1);
-              });
+          .allSatisfy(entry -> {
+            assertThat(entry.persistenceId()).isEqualTo(id);
+            assertThat(entry.eventTypes()).hasSize(1);
+          });
       assertThat(entries.get(2).tags()).containsExactlyInAnyOrder("a", "b");
       assertThat(rows.stream().flatMap(row -> row.entries().stream())).isEqualTo(entries);
       assertThat(merged(journal, writer)).containsExactly("1-1", "2-3", "4-4");

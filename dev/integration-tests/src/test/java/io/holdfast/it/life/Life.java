@@ -117,10 +117,9 @@ final class Life {
     get(node.workflows().awaitIdle(Patience.LIMIT));
     get(node.checkout().pause());
     await("the checkout pauses")
-        .until(
-            () ->
-                get(node.checkout().status()).instances().stream()
-                    .allMatch(instance -> instance.state() == InstanceStatus.State.PAUSED));
+        .until(() ->
+            get(node.checkout().status()).instances().stream()
+                .allMatch(instance -> instance.state() == InstanceStatus.State.PAUSED));
     get(traffic.payPromptly());
     await("the timeouts are overdue").until(() -> Instant.now().isAfter(payBy.plusSeconds(1)));
     get(node.checkout().resume());
@@ -167,12 +166,11 @@ final class Life {
 
   private void rescale() {
     shop.start(shop.newest().build);
-    duringTrade(
-        () ->
-            shop.newest().subscriptions().stream()
-                .map(one -> one.rescale(random.nextBoolean() ? 2 : 4))
-                .toList()
-                .forEach(Stages::get));
+    duringTrade(() ->
+        shop.newest().subscriptions().stream()
+            .map(one -> one.rescale(random.nextBoolean() ? 2 : 4))
+            .toList()
+            .forEach(Stages::get));
     duringTrade(shop::stopOldest);
   }
 

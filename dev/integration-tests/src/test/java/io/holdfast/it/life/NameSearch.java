@@ -24,19 +24,16 @@ final class NameSearch {
   static Stream<String> erased(Deployment shop, List<Customer> customers) {
     Node node = shop.newest();
     List<FeedEvent> feed =
-        retried(
-            () ->
-                node.store
-                    .readAll(FeedFilter.all(), FeedOffset.beginning())
-                    .runWith(Sink.<FeedEvent>seq(), node.system));
+        retried(() ->
+            node.store
+                .readAll(FeedFilter.all(), FeedOffset.beginning())
+                .runWith(Sink.<FeedEvent>seq(), node.system));
     return Stream.concat(
             feed.stream()
                 .map(FeedEvent::event)
-                .map(
-                    event ->
-                        "%s %s %s"
-                            .formatted(
-                                event.streamId(), event.payload(), event.metadata().entries())),
+                .map(event ->
+                    "%s %s %s"
+                        .formatted(event.streamId(), event.payload(), event.metadata().entries())),
             shop.sql.queryForList("SCRIPT SIMPLE", String.class).stream())
         .filter(text -> customers.stream().map(Customer::name).anyMatch(text::contains));
   }
@@ -50,10 +47,8 @@ final class NameSearch {
         .all()
         .stream()
         .map(table -> shop.keyspace + "." + table.getString(0))
-        .filter(
-            table ->
-                session.execute("SELECT * FROM " + table).all().stream()
-                    .anyMatch(NameSearch::hasName))
+        .filter(table ->
+            session.execute("SELECT * FROM " + table).all().stream().anyMatch(NameSearch::hasName))
         .toList();
   }
 
@@ -61,8 +56,7 @@ final class NameSearch {
     return IntStream.range(0, row.size())
         .mapToObj(row::getBytesUnsafe)
         .filter(Objects::nonNull)
-        .anyMatch(
-            bytes ->
-                ISO_8859_1.decode(bytes.duplicate()).toString().contains(Receipts.NAME_PREFIX));
+        .anyMatch(bytes ->
+            ISO_8859_1.decode(bytes.duplicate()).toString().contains(Receipts.NAME_PREFIX));
   }
 }

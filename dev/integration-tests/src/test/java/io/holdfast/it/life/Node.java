@@ -63,13 +63,12 @@ final class Node {
     publisher = topic.startPublisher(store);
     Visits.startProjection(system, database);
     emails =
-        retried(
-            () ->
-                UniqueKeys.open(
-                    store,
-                    "Email",
-                    "the secret of this shop",
-                    email -> email.toLowerCase(Locale.ROOT)));
+        retried(() ->
+            UniqueKeys.open(
+                store,
+                "Email",
+                "the secret of this shop",
+                email -> email.toLowerCase(Locale.ROOT)));
     get(tables.subscription().started());
   }
 
@@ -78,11 +77,10 @@ final class Node {
     return await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .ignoreExceptionsMatching(
-            failure ->
-                failure instanceof UnavailableException
-                    || failure instanceof UnknownOutcomeException
-                    || failure instanceof ConcurrencyException)
+        .ignoreExceptionsMatching(failure ->
+            failure instanceof UnavailableException
+                || failure instanceof UnknownOutcomeException
+                || failure instanceof ConcurrencyException)
         .until(() -> get(call.get()), result -> true);
   }
 

@@ -105,12 +105,10 @@ final class Oracle {
   /** The old build reads only orders from before the rollout, which ask for no reminder. */
   private static List<Object> publicForms(List<Object> events) {
     return events.stream()
-        .map(
-            event ->
-                event instanceof Orders.OldPlaced old
-                    ? new Orders.NewPlaced(
-                        old.customer(), "", old.payBy(), /* wantsReminder= */ false)
-                    : event)
+        .map(event ->
+            event instanceof Orders.OldPlaced old
+                ? new Orders.NewPlaced(old.customer(), "", old.payBy(), /* wantsReminder= */ false)
+                : event)
         .map(event -> event instanceof Personal personal ? personal.redacted() : event)
         .toList();
   }
@@ -226,18 +224,17 @@ final class Oracle {
 
   private void checkTables(Map<String, List<Object>> streams) {
     List<String> expected = new ArrayList<>();
-    streams.forEach(
-        (stream, events) -> {
-          for (Object event : events) {
-            if (event instanceof Personal person) {
-              expected.add("%s %s %s".formatted(stream, person.customer(), person.name()));
-            } else if (event instanceof Marked marked) {
-              expected.add("%s %s".formatted(stream, marked.status()));
-            } else if (event instanceof Posted posted) {
-              expected.add("%s %s %s".formatted(stream, posted.reference(), posted.cents()));
-            }
-          }
-        });
+    streams.forEach((stream, events) -> {
+      for (Object event : events) {
+        if (event instanceof Personal person) {
+          expected.add("%s %s %s".formatted(stream, person.customer(), person.name()));
+        } else if (event instanceof Marked marked) {
+          expected.add("%s %s".formatted(stream, marked.status()));
+        } else if (event instanceof Posted posted) {
+          expected.add("%s %s %s".formatted(stream, posted.reference(), posted.cents()));
+        }
+      }
+    });
     // A command that was stored as its node crashed is not acknowledged, and comes with a sweep.
     String rule = "tables equal the streams";
     violations.awaitNone(

@@ -71,11 +71,10 @@ final class OrderTopic implements AutoCloseable {
     await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .until(
-            () -> {
-              consumer.poll(Duration.ZERO).forEach(this::add);
-              return partitions.stream().allMatch(one -> consumer.position(one) >= ends.get(one));
-            });
+        .until(() -> {
+          consumer.poll(Duration.ZERO).forEach(this::add);
+          return partitions.stream().allMatch(one -> consumer.position(one) >= ends.get(one));
+        });
     return streams;
   }
 

@@ -27,9 +27,8 @@ final class Tables {
   static JdbcReadModel start(EventStore store, DataSource database) {
     return JdbcReadModel.builder(database, "tables")
         .filter(FeedFilter.all().category("Customer", "Order", "Wallet"))
-        .onErased(
-            (connection, customer) ->
-                run(connection, "UPDATE names SET name = '' WHERE customer = ?", customer))
+        .onErased((connection, customer) ->
+            run(connection, "UPDATE names SET name = '' WHERE customer = ?", customer))
         .build(store, (connection, event) -> apply(connection, event.streamId(), event.payload()))
         .start();
   }

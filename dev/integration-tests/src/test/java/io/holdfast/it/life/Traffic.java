@@ -146,11 +146,10 @@ final class Traffic {
 
   private String bill(String wallet, boolean deferred, boolean refused) {
     Fee fee = new Fee(nextId("fee"), wallet, random.nextInt(10, 100), deferred, refused);
-    retried(
-        () ->
-            shop.newest()
-                .wallets
-                .handleOnce(wallet, fee.id(), new Bill(fee.id(), fee.cents(), deferred)));
+    retried(() ->
+        shop.newest()
+            .wallets
+            .handleOnce(wallet, fee.id(), new Bill(fee.id(), fee.cents(), deferred)));
     receipts.fees.add(fee);
     return fee.id();
   }
@@ -165,15 +164,13 @@ final class Traffic {
     String deferred = bill(wallet, /* deferred= */ true, /* refused= */ true);
     String direct = bill(wallet, /* deferred= */ false, /* refused= */ true);
     await("both fees are refused")
-        .until(
-            () ->
-                shop.refusals.contains(deferred)
-                    && node.events("Wallet|" + wallet).contains(new WrittenOff(direct)));
+        .until(() ->
+            shop.refusals.contains(deferred)
+                && node.events("Wallet|" + wallet).contains(new WrittenOff(direct)));
     get(node.workflows().awaitIdle(Patience.LIMIT));
-    retried(
-        () ->
-            node.store.deleteStream(
-                Managers.BILLING.name() + ".process|" + direct, ExpectedVersion.any()));
+    retried(() ->
+        node.store.deleteStream(
+            Managers.BILLING.name() + ".process|" + direct, ExpectedVersion.any()));
     deposit(wallet);
   }
 

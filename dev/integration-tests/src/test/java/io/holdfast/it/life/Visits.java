@@ -67,10 +67,10 @@ final class Visits extends JdbcHandler<EventEnvelope<String>, Visits.Session> {
     new JdbcTemplate(database)
         .execute(
             """
-        ALTER TABLE %1$s ALTER COLUMN "manifest" VARCHAR(100);
-        ALTER TABLE %1$s ALTER COLUMN "current_offset" VARCHAR(10000);
-        CREATE TABLE visits (sequence_nr BIGINT, page VARCHAR);
-        """
+            ALTER TABLE %1$s ALTER COLUMN "manifest" VARCHAR(100);
+            ALTER TABLE %1$s ALTER COLUMN "current_offset" VARCHAR(10000);
+            CREATE TABLE visits (sequence_nr BIGINT, page VARCHAR);
+            """
                 .formatted(OFFSETS));
   }
 

@@ -140,28 +140,27 @@ class MonitoringTest {
       get(one.store().deleteStream("Order|o" + i, ExpectedVersion.any()));
     }
     double median = nanos.stream().sorted().toList().get(300) / 1e9;
-    look(
-        board -> {
-          long more = appendsOfManagers();
-          double share = 600.0 / (600 + more);
-          board.shows("Nodes that answer", 2);
-          board.shows("Members up", 2);
-          board.shows("Unreachable", 0);
-          board.shows("Not available", 0);
-          board.showsRateOf("Appends", 600, more);
-          board.showsRateOf("Appends by outcome/success", 600, more);
-          board.showsRateOf("Appends by outcome/conflict", 100);
-          board.showsRateOf("Appends by node/" + one.instance(), 400, more);
-          board.showsRateOf("Appends by node/" + two.instance(), 300, more);
-          board.showsRateOf("Writes by outcome/success", 600, more);
-          board.showsBetween("Events and bytes of a write/events", 1.9 * share, 2.1);
-          board.showsBetween("Events and bytes of a write/KiB", 1.9 * share, 2.6);
-          board.showsRateOf("Replays and deletions/deletions, success", 20);
-          board.showsRateOf("Read from the feed/events, " + one.instance(), 1_200, more);
-          board.showsBetween("Append latency/p50", median / 2, median * 2);
-          showsLatencies(board);
-          showsInnerWork(board);
-        });
+    look(board -> {
+      long more = appendsOfManagers();
+      double share = 600.0 / (600 + more);
+      board.shows("Nodes that answer", 2);
+      board.shows("Members up", 2);
+      board.shows("Unreachable", 0);
+      board.shows("Not available", 0);
+      board.showsRateOf("Appends", 600, more);
+      board.showsRateOf("Appends by outcome/success", 600, more);
+      board.showsRateOf("Appends by outcome/conflict", 100);
+      board.showsRateOf("Appends by node/" + one.instance(), 400, more);
+      board.showsRateOf("Appends by node/" + two.instance(), 300, more);
+      board.showsRateOf("Writes by outcome/success", 600, more);
+      board.showsBetween("Events and bytes of a write/events", 1.9 * share, 2.1);
+      board.showsBetween("Events and bytes of a write/KiB", 1.9 * share, 2.6);
+      board.showsRateOf("Replays and deletions/deletions, success", 20);
+      board.showsRateOf("Read from the feed/events, " + one.instance(), 1_200, more);
+      board.showsBetween("Append latency/p50", median / 2, median * 2);
+      showsLatencies(board);
+      showsInnerWork(board);
+    });
   }
 
   /** Each manager saves its position from time to time. */
@@ -214,37 +213,32 @@ class MonitoringTest {
     await().until(() -> pausedSeconds() > before);
     raises("ErrorsLogged", () -> LoggerFactory.getLogger(getClass()).error("An error, on purpose"));
     var machine = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-    look(
-        board -> {
-          long limit = Runtime.getRuntime().maxMemory();
-          board.showsAbout("Heap/limit", (double) limit);
-          board.showsAbout(
-              "Heap/" + node,
-              (double) ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
-          board.showsBetween(
-              "Garbage collection/" + node,
-              0.5 * (pausedSeconds() - before) / Dashboard.WINDOW_SECONDS,
-              1.1 * pausedSeconds() / Dashboard.WINDOW_SECONDS);
-          board.showsAbout(
-              "Garbage collection/longest, seconds, " + node,
-              pauses().stream().mapToDouble(it -> it.max(TimeUnit.SECONDS)).max().orElseThrow());
-          board.showsBetween("CPU/" + node, 0.001, 1);
-          board.showsBetween("CPU/whole machine, " + node, 0.001, 1);
-          board.showsAbout(
-              "Threads and files/threads, " + node,
-              ManagementFactory.getThreadMXBean().getThreadCount());
-          board.showsAbout(
-              "Threads and files/files, " + node, (double) machine.getOpenFileDescriptorCount());
-          long errors =
-              (long)
-                  one.registry()
-                      .get("logback.events")
-                      .tag("level", "error")
-                      .functionCounter()
-                      .count();
-          board.showsRateOf(
-              "Log/error", 2, 2 * (errors - 1)); // Both nodes count the lines of this JVM.
-        });
+    look(board -> {
+      long limit = Runtime.getRuntime().maxMemory();
+      board.showsAbout("Heap/limit", (double) limit);
+      board.showsAbout(
+          "Heap/" + node,
+          (double) ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+      board.showsBetween(
+          "Garbage collection/" + node,
+          0.5 * (pausedSeconds() - before) / Dashboard.WINDOW_SECONDS,
+          1.1 * pausedSeconds() / Dashboard.WINDOW_SECONDS);
+      board.showsAbout(
+          "Garbage collection/longest, seconds, " + node,
+          pauses().stream().mapToDouble(it -> it.max(TimeUnit.SECONDS)).max().orElseThrow());
+      board.showsBetween("CPU/" + node, 0.001, 1);
+      board.showsBetween("CPU/whole machine, " + node, 0.001, 1);
+      board.showsAbout(
+          "Threads and files/threads, " + node,
+          ManagementFactory.getThreadMXBean().getThreadCount());
+      board.showsAbout(
+          "Threads and files/files, " + node, (double) machine.getOpenFileDescriptorCount());
+      long errors =
+          (long)
+              one.registry().get("logback.events").tag("level", "error").functionCounter().count();
+      board.showsRateOf(
+          "Log/error", 2, 2 * (errors - 1)); // Both nodes count the lines of this JVM.
+    });
   }
 
   private static Collection<Timer> pauses() {
@@ -265,21 +259,19 @@ class MonitoringTest {
     look(board -> board.shows("Failed attempts/Mail (holdfast)", 0));
     raises("SubscriptionFailing", () -> append("Mail", 3));
     awaitAlert("SubscriptionParked");
-    look(
-        board -> {
-          board.shows("Parked events/Mail (holdfast)", 3);
-          board.showsRateOf("Failed attempts/Mail (holdfast)", 6);
-        });
+    look(board -> {
+      board.shows("Parked events/Mail (holdfast)", 3);
+      board.showsRateOf("Failed attempts/Mail (holdfast)", 6);
+    });
 
     get(mail.pause());
     long began = System.nanoTime();
     append("Mail", 1);
-    look(
-        board -> {
-          double seconds = (System.nanoTime() - began) / 1e9;
-          board.showsBetween("Lag/Mail (holdfast)", seconds / 2, seconds * 1.5);
-          board.shows("Lag/Order (holdfast)", 0);
-        });
+    look(board -> {
+      double seconds = (System.nanoTime() - began) / 1e9;
+      board.showsBetween("Lag/Mail (holdfast)", seconds / 2, seconds * 1.5);
+      board.shows("Lag/Order (holdfast)", 0);
+    });
     raises("SubscriptionNotRunning", () -> get(mail.stop()));
   }
 
@@ -289,12 +281,11 @@ class MonitoringTest {
     raises("DeadlinesFailing", () -> append("Invoice", 2));
     raises("DeadlinesHeld", () -> append("Payment", 1));
     raises("DeadlinesOverdue", () -> append("Booking", 3));
-    look(
-        board -> {
-          board.shows("Failing deadlines/Reminders", 2);
-          board.shows("Overdue deadlines/Expiry", 3);
-          board.shows("Interruptions/Expiry", 0);
-        });
+    look(board -> {
+      board.shows("Failing deadlines/Reminders", 2);
+      board.shows("Overdue deadlines/Expiry", 3);
+      board.shows("Interruptions/Expiry", 0);
+    });
   }
 
   /** These faults are not caused, but handed to the node as measurements. */
@@ -319,19 +310,18 @@ class MonitoringTest {
     measure(SNAPSHOT_LOAD, UNREADABLE, 9);
     one.measurements().add(Quantity.REPLAYED_EVENTS, 9_000);
     one.measurements().add(Quantity.FEED_DUPLICATES, 1_200);
-    look(
-        board -> {
-          board.showsAbout("Not available", 300.0 / (raw.nanos(APPEND).size() + 400));
-          board.showsRateOf("Replays and deletions/replays, unreadable", 3);
-          board.showsRateOf("Replays and deletions/events replayed", 9_000);
-          board.showsRateOf("Streams that move/claims, unknown", 5);
-          board.showsRateOf("Streams that move/streams lost", 500);
-          board.showsRateOf("Streams that move/claims retried", 700);
-          board.showsRateOf("Snapshots of actors/saved, unavailable", 7);
-          board.showsRateOf("Snapshots of actors/loaded, unreadable", 9);
-          board.showsRateOf("Read from the feed/batches left out as duplicates", 1_200);
-          board.shows("Delay/longest, " + one.instance(), 900_000);
-        });
+    look(board -> {
+      board.showsAbout("Not available", 300.0 / (raw.nanos(APPEND).size() + 400));
+      board.showsRateOf("Replays and deletions/replays, unreadable", 3);
+      board.showsRateOf("Replays and deletions/events replayed", 9_000);
+      board.showsRateOf("Streams that move/claims, unknown", 5);
+      board.showsRateOf("Streams that move/streams lost", 500);
+      board.showsRateOf("Streams that move/claims retried", 700);
+      board.showsRateOf("Snapshots of actors/saved, unavailable", 7);
+      board.showsRateOf("Snapshots of actors/loaded, unreadable", 9);
+      board.showsRateOf("Read from the feed/batches left out as duplicates", 1_200);
+      board.shows("Delay/longest, " + one.instance(), 900_000);
+    });
   }
 
   @Test
@@ -363,11 +353,10 @@ class MonitoringTest {
   @Order(9)
   void noticesStoppedNodes() {
     raises("NodeDown", two::close);
-    look(
-        board -> {
-          board.shows("Nodes that answer", 1);
-          board.shows("Members up", 1);
-        });
+    look(board -> {
+      board.shows("Nodes that answer", 1);
+      board.shows("Members up", 1);
+    });
     raises("Down", one::close);
   }
 
@@ -408,13 +397,12 @@ class MonitoringTest {
     await()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () -> {
-              Dashboard board = new Dashboard(DASHBOARD, prometheus);
-              expectations.accept(board);
-              assertThat(board.differences()).isEmpty();
-              comparedQueries.addAll(board.compared());
-            });
+        .untilAsserted(() -> {
+          Dashboard board = new Dashboard(DASHBOARD, prometheus);
+          expectations.accept(board);
+          assertThat(board.differences()).isEmpty();
+          comparedQueries.addAll(board.compared());
+        });
   }
 
   /** The alert is silent before its cause, and active after it. */

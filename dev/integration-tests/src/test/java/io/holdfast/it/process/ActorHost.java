@@ -93,11 +93,10 @@ final class ActorHost extends AbstractBehavior<ActorHost.Message> {
     ActorRef<Message> self = getContext().getSelf();
     CompletableFuture<T> done = new CompletableFuture<>();
     var unused =
-        done.thenAccept(
-            result -> {
-              answer.accept(result);
-              self.tell(new Done());
-            });
+        done.thenAccept(result -> {
+          answer.accept(result);
+          self.tell(new Done());
+        });
     return done;
   }
 

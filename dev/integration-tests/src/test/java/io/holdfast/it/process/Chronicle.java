@@ -87,20 +87,19 @@ final class Chronicle {
    */
   synchronized void verify(List<String> history) {
     assertThat(history).as("events of %s", this).doesNotHaveDuplicates();
-    answers.forEach(
-        (event, answer) -> {
-          int version = history.indexOf(event) + 1;
-          switch (answer.outcome()) {
-            case APPENDED ->
-                assertThat(version)
-                    .as("version of acknowledged %s of %s", event, this)
-                    .isEqualTo((int) answer.version());
-            case UNKNOWN -> {}
-            case UNAVAILABLE, CONFLICT ->
-                assertThat(version).as("version of %s, not stored, of %s", event, this).isZero();
-            case WRONG -> throw new AssertionError(event + ": " + answer);
-          }
-        });
+    answers.forEach((event, answer) -> {
+      int version = history.indexOf(event) + 1;
+      switch (answer.outcome()) {
+        case APPENDED ->
+            assertThat(version)
+                .as("version of acknowledged %s of %s", event, this)
+                .isEqualTo((int) answer.version());
+        case UNKNOWN -> {}
+        case UNAVAILABLE, CONFLICT ->
+            assertThat(version).as("version of %s, not stored, of %s", event, this).isZero();
+        case WRONG -> throw new AssertionError(event + ": " + answer);
+      }
+    });
     int found = 0;
     for (List<String> events : sent.values()) {
       List<String> stored = events.stream().filter(history::contains).toList();
@@ -123,12 +122,11 @@ final class Chronicle {
     StringBuilder text = new StringBuilder(subject.toString());
     sent.forEach(
         (writer, events) -> text.append(", ").append(writer).append(' ').append(events.size()));
-    answers.forEach(
-        (event, answer) -> {
-          if (!answer.isAppended()) {
-            text.append("; ").append(event).append(' ').append(answer.encode());
-          }
-        });
+    answers.forEach((event, answer) -> {
+      if (!answer.isAppended()) {
+        text.append("; ").append(event).append(' ').append(answer.encode());
+      }
+    });
     return text.toString();
   }
 }

@@ -75,10 +75,9 @@ class ClosedClassLoaderTest {
   @SuppressWarnings("ReferenceEquality")
   private static List<String> threadsOf(ClassLoader loader) {
     return Thread.getAllStackTraces().keySet().stream()
-        .filter(
-            thread ->
-                thread.getContextClassLoader() == loader
-                    || thread.getClass().getClassLoader() == loader)
+        .filter(thread ->
+            thread.getContextClassLoader() == loader
+                || thread.getClass().getClassLoader() == loader)
         .map(Thread::getName)
         .toList();
   }

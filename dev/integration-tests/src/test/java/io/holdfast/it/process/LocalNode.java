@@ -88,11 +88,10 @@ final class LocalNode implements Node, AutoCloseable {
   public CompletionStage<Void> join(String address) {
     CompletableFuture<Void> up = new CompletableFuture<>();
     cluster()
-        .registerOnMemberUp(
-            () -> {
-              store.complete(EventStore.of(system));
-              up.complete(null);
-            });
+        .registerOnMemberUp(() -> {
+          store.complete(EventStore.of(system));
+          up.complete(null);
+        });
     cluster().join(AddressFromURIString.parse(address));
     return up;
   }
@@ -112,11 +111,10 @@ final class LocalNode implements Node, AutoCloseable {
     }
     return store
         .thenApply(running -> SingleTries.of(system))
-        .thenCompose(
-            tries ->
-                expectedVersion.isPresent()
-                    ? tries.append(subject.id(), eventId, expectedVersion.getAsLong())
-                    : tries.append(subject.id(), List.of(eventId)))
+        .thenCompose(tries ->
+            expectedVersion.isPresent()
+                ? tries.append(subject.id(), eventId, expectedVersion.getAsLong())
+                : tries.append(subject.id(), List.of(eventId)))
         .thenApply(Answer::appended)
         .exceptionally(Answer::of);
   }
@@ -135,11 +133,10 @@ final class LocalNode implements Node, AutoCloseable {
       return answer;
     }
     return store
-        .thenCompose(
-            running ->
-                running
-                    .streamEvents(subject.id(), ReadStreamOptions.all())
-                    .runWith(Sink.<StreamDomainEvent<?>>seq(), system))
+        .thenCompose(running ->
+            running
+                .streamEvents(subject.id(), ReadStreamOptions.all())
+                .runWith(Sink.<StreamDomainEvent<?>>seq(), system))
         .thenApply(LocalNode::ids);
   }
 

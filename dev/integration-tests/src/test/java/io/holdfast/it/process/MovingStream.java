@@ -41,16 +41,15 @@ final class MovingStream {
         .get()
         .append(subject, eventId, OptionalLong.of(acknowledged.size()))
         .toCompletableFuture()
-        .thenCompose(
-            answer ->
-                switch (answer.outcome()) {
-                  case APPENDED -> acknowledge(eventId, answer);
-                  case UNKNOWN, UNAVAILABLE -> again(nodes, eventId);
-                  // Nobody else writes here.
-                  case CONFLICT, WRONG ->
-                      CompletableFuture.failedFuture(
-                          new AssertionError("%s: %s".formatted(subject, answer)));
-                });
+        .thenCompose(answer ->
+            switch (answer.outcome()) {
+              case APPENDED -> acknowledge(eventId, answer);
+              case UNKNOWN, UNAVAILABLE -> again(nodes, eventId);
+              // Nobody else writes here.
+              case CONFLICT, WRONG ->
+                  CompletableFuture.failedFuture(
+                      new AssertionError("%s: %s".formatted(subject, answer)));
+            });
   }
 
   private CompletionStage<Void> again(Supplier<Node> nodes, String eventId) {

@@ -66,10 +66,9 @@ public final class NodeMain {
     for (String line = input.readLine(); line != null; line = input.readLine()) {
       String[] request = line.split(" ");
       execute(request)
-          .whenComplete(
-              (answer, failure) ->
-                  output.println(
-                      request[0] + " " + (failure == null ? answer : FAILED + " " + failure)));
+          .whenComplete((answer, failure) ->
+              output.println(
+                  request[0] + " " + (failure == null ? answer : FAILED + " " + failure)));
     }
   }
 

@@ -58,13 +58,13 @@ class PausedNodeTest {
   private static final String SETTINGS =
       LocalNode.QUICK_END
           + """
-      pekko.cluster {
-        failure-detector.acceptable-heartbeat-pause = 3 s
-        split-brain-resolver.stable-after = 1 hour
-        sharding.rebalance-interval = 500 ms
-      }
-      holdfast.event-store { number-of-shards = %s, append-timeout = 60 s, read-timeout = 30 s }
-      """
+          pekko.cluster {
+            failure-detector.acceptable-heartbeat-pause = 3 s
+            split-brain-resolver.stable-after = 1 hour
+            sharding.rebalance-interval = 500 ms
+          }
+          holdfast.event-store { number-of-shards = %s, append-timeout = 60 s, read-timeout = 30 s }
+          """
               .formatted(SHARDS);
 
   private LocalNode a;
@@ -82,15 +82,14 @@ class PausedNodeTest {
     store = a.store();
     get(b.join(a.address()));
     await()
-        .until(
-            () -> {
-              // An empty append starts an actor that stays.
-              IntStream.range(0, SHARDS)
-                  .forEach(i -> get(store.appendBatch(AppendBatchInput.of("s" + i, List.of()))));
-              shardsOfB =
-                  get(b.hosted()).stream().map(PausedNodeTest::shardOf).collect(Collectors.toSet());
-              return shardsOfB.size() == SHARDS / 2;
-            });
+        .until(() -> {
+          // An empty append starts an actor that stays.
+          IntStream.range(0, SHARDS)
+              .forEach(i -> get(store.appendBatch(AppendBatchInput.of("s" + i, List.of()))));
+          shardsOfB =
+              get(b.hosted()).stream().map(PausedNodeTest::shardOf).collect(Collectors.toSet());
+          return shardsOfB.size() == SHARDS / 2;
+        });
   }
 
   @AfterEach
@@ -124,18 +123,16 @@ class PausedNodeTest {
   /** Returns when B has dealt with all requests that were sent to the stream before. */
   private void drain(String stream) {
     await()
-        .until(
-            () -> {
-              CompletionStage<StreamReply.ToAppend> reply =
-                  StreamActors.start(a.system())
-                      .entityRef(stream)
-                      .ask(
-                          replyTo ->
-                              new StreamCommand.AppendBatch(
-                                  List.of(), ExpectedVersion.any(), replyTo),
-                          Patience.LIMIT);
-              return get(reply) instanceof StreamReply.Appended;
-            });
+        .until(() -> {
+          CompletionStage<StreamReply.ToAppend> reply =
+              StreamActors.start(a.system())
+                  .entityRef(stream)
+                  .ask(
+                      replyTo ->
+                          new StreamCommand.AppendBatch(List.of(), ExpectedVersion.any(), replyTo),
+                      Patience.LIMIT);
+          return get(reply) instanceof StreamReply.Appended;
+        });
   }
 
   /** A keeps a ticket of version 1, while others delete that event and append the next. */
@@ -155,14 +152,13 @@ class PausedNodeTest {
 
   private void awaitNoStandIns() {
     await()
-        .until(
-            () ->
-                get(
-                    a.system()
-                        .classicSystem()
-                        .actorSelection("/system/holdfast-stand-ins-holdfast-stream/*")
-                        .resolveOne(Patience.LIMIT)
-                        .handle((found, absent) -> found == null)));
+        .until(() ->
+            get(
+                a.system()
+                    .classicSystem()
+                    .actorSelection("/system/holdfast-stand-ins-holdfast-stream/*")
+                    .resolveOne(Patience.LIMIT)
+                    .handle((found, absent) -> found == null)));
   }
 
   private List<String> types(String stream) {
@@ -186,11 +182,10 @@ class PausedNodeTest {
       b.pause();
       List<CompletionStage<?>> refused = new ArrayList<>();
       refused.add(store.deleteStream(refilled, ExpectedVersion.exactly(1)));
-      appended.forEach(
-          id ->
-              refused.add(
-                  store.appendBatch(
-                      batch(id, "item").withExpectedVersion(ExpectedVersion.streamExists()))));
+      appended.forEach(id ->
+          refused.add(
+              store.appendBatch(
+                  batch(id, "item").withExpectedVersion(ExpectedVersion.streamExists()))));
       closed.forEach(id -> refused.add(store.closeStream(id, ExpectedVersion.streamExists())));
       List<String> others = streams("others" + round, true, 20);
       List<CompletionStage<AppendOutcome>> burst =
@@ -268,15 +263,14 @@ class PausedNodeTest {
       var unused =
           store
               .tryAppend(batch(stream, "item"))
-              .thenAccept(
-                  outcome -> {
-                    outcomes.add(outcome);
-                    if (isStopped) {
-                      running.decrementAndGet();
-                    } else {
-                      append();
-                    }
-                  });
+              .thenAccept(outcome -> {
+                outcomes.add(outcome);
+                if (isStopped) {
+                  running.decrementAndGet();
+                } else {
+                  append();
+                }
+              });
     }
 
     void awaitMore() {

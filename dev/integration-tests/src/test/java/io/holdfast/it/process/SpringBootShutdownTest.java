@@ -192,11 +192,10 @@ class SpringBootShutdownTest {
     Queue<MemberStatus> removed = new ConcurrentLinkedQueue<>();
     ActorRef<MemberRemoved> listener =
         system.systemActorOf(
-            Behaviors.receiveMessage(
-                event -> {
-                  removed.add(event.previousStatus());
-                  return Behaviors.same();
-                }),
+            Behaviors.receiveMessage(event -> {
+              removed.add(event.previousStatus());
+              return Behaviors.same();
+            }),
             "removed-members",
             Props.empty());
     Cluster.get(system).subscriptions().tell(Subscribe.create(listener, MemberRemoved.class));
@@ -212,10 +211,8 @@ class SpringBootShutdownTest {
               .limit(CLIENTS)
               .toList();
       await()
-          .until(
-              () ->
-                  acknowledged.size() >= 40
-                      || clients.stream().anyMatch(CompletableFuture::isDone));
+          .until(() ->
+              acknowledged.size() >= 40 || clients.stream().anyMatch(CompletableFuture::isDone));
       List<AcceptedRequest> open = new ArrayList<>();
       for (int i = 0; i < OPEN_REQUESTS; i++) {
         open.add(AcceptedRequest.send(port, orders.incrementAndGet()).orElseThrow());
@@ -263,11 +260,10 @@ class SpringBootShutdownTest {
     for (int order : acknowledged) {
       reads.put(order, store.readStream("Order|" + order));
     }
-    reads.forEach(
-        (order, read) ->
-            assertThat(get(read).events())
-                .extracting(StreamDomainEvent::id)
-                .containsExactly("key-" + order));
+    reads.forEach((order, read) ->
+        assertThat(get(read).events())
+            .extracting(StreamDomainEvent::id)
+            .containsExactly("key-" + order));
   }
 
   /** The last step of an actor system that ends in order is to note the end of its log. */

@@ -95,10 +95,8 @@ class ClosedLogsTest {
       assertThat(inFlight.get().failure()).hasMessageContaining("closed the log");
       paused.store("idle", 2, "x");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(feed())
-                      .containsExactlyInAnyOrder("idle:1", "idle:2", "busy:1", "busy:2"));
+          .untilAsserted(() ->
+              assertThat(feed()).containsExactlyInAnyOrder("idle:1", "idle:2", "busy:1", "busy:2"));
     }
   }
 

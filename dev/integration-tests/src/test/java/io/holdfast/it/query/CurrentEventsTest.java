@@ -203,12 +203,11 @@ class CurrentEventsTest {
           .containsAllEntriesOf(ofType);
     }
     assertThat(reader.all(journal.currentPersistenceIds())).containsAll(types.keySet());
-    types.forEach(
-        (id, type) -> {
-          assertThat(entityTypes(journal.currentEventsByPersistenceIdTyped(id, 1, END)))
-              .isEqualTo(Map.of(id, type));
-          assertThat(reader.current(id, 1, END)).hasSize(1);
-        });
+    types.forEach((id, type) -> {
+      assertThat(entityTypes(journal.currentEventsByPersistenceIdTyped(id, 1, END)))
+          .isEqualTo(Map.of(id, type));
+      assertThat(reader.current(id, 1, END)).hasSize(1);
+    });
   }
 
   /** The driver would make a question mark of half a surrogate pair, and so read another id. */
@@ -242,9 +241,8 @@ class CurrentEventsTest {
     calls.put(() -> journal.currentEventsByTag("red", null), "offset");
     calls.put(() -> journal.eventsBySlices(null, 0, 1, Offset.noOffset()), "entityType");
     calls.put(() -> journal.currentEventsBySlices("order", 0, 1, null), "offset");
-    calls.forEach(
-        (call, argument) ->
-            assertThatNullPointerException().isThrownBy(call).withMessageContaining(argument));
+    calls.forEach((call, argument) ->
+        assertThatNullPointerException().isThrownBy(call).withMessageContaining(argument));
   }
 
   private Map<String, String> entityTypes(
@@ -298,15 +296,14 @@ class CurrentEventsTest {
     return reader
         .journal()
         .<TestEvent>currentEventsBySlices("", slice, slice, from)
-        .map(
-            event -> {
-              offsets.add(FeedOffset.parse(event.offset().toString()));
-              return event.sequenceNr()
-                  + "."
-                  + HoldfastReadJournal.partOf(event)
-                  + " "
-                  + event.event().text();
-            });
+        .map(event -> {
+          offsets.add(FeedOffset.parse(event.offset().toString()));
+          return event.sequenceNr()
+              + "."
+              + HoldfastReadJournal.partOf(event)
+              + " "
+              + event.event().text();
+        });
   }
 
   private static void continuesAfterEachPart(Reader reader) {

@@ -361,10 +361,9 @@ class DamagedEventsTest {
     Stages.get(subscription.started());
 
     await()
-        .untilAsserted(
-            () ->
-                assertThat(Stages.get(subscription.status()).instances().get(0).error().orElse(""))
-                    .contains("event 2 of '%s' is missing".formatted(id)));
+        .untilAsserted(() ->
+            assertThat(Stages.get(subscription.status()).instances().get(0).error().orElse(""))
+                .contains("event 2 of '%s' is missing".formatted(id)));
     assertThat(failure(subscription.awaitCaughtUp(Patience.LIMIT), NotHandledException.class))
         .hasCauseInstanceOf(DamagedDataException.class);
 
@@ -430,14 +429,13 @@ class DamagedEventsTest {
     journal.store(id, 1, "1", "2", "3");
     ByteBuffer payload = row(id, 0, 2).getByteBuffer("payload");
     change(id, 2, 0, "payload", row(id, 0, 3).getByteBuffer("payload"));
-    fields.forEach(
-        (field, offset) -> {
-          journal.store(field, 1, "1", "2", "3");
-          ByteBuffer header = Objects.requireNonNull(row(field, 0, 3).getByteBuffer("header"));
-          String text = StandardCharsets.ISO_8859_1.decode(header.duplicate()).toString();
-          int index = header.position() + text.indexOf("test-1") + "test-1".length() + offset;
-          change(field, 3, 0, "header", header.put(index, (byte) 3));
-        });
+    fields.forEach((field, offset) -> {
+      journal.store(field, 1, "1", "2", "3");
+      ByteBuffer header = Objects.requireNonNull(row(field, 0, 3).getByteBuffer("header"));
+      String text = StandardCharsets.ISO_8859_1.decode(header.duplicate()).toString();
+      int index = header.position() + text.indexOf("test-1") + "test-1".length() + offset;
+      change(field, 3, 0, "header", header.put(index, (byte) 3));
+    });
     journal.restart();
 
     for (String field : fields.keySet()) {
@@ -483,14 +481,13 @@ class DamagedEventsTest {
             "event_id", "zzz",
             "event_type", "Other");
     EventStore store = cluster.store(0);
-    changes.forEach(
-        (column, value) -> {
-          String stream = type + "|" + column;
-          Stages.get(store.append(AppendEventInput.of(stream, "Counted", "100")));
-          change(stream, 1, 0, column, value);
-          assertThat(damageOf(store.readStream(stream)))
-              .hasMessageContaining("event 1 of '%s' was changed", stream);
-        });
+    changes.forEach((column, value) -> {
+      String stream = type + "|" + column;
+      Stages.get(store.append(AppendEventInput.of(stream, "Counted", "100")));
+      change(stream, 1, 0, column, value);
+      assertThat(damageOf(store.readStream(stream)))
+          .hasMessageContaining("event 1 of '%s' was changed", stream);
+    });
     assertThat(damageOf(store.readAll(own, FeedOffset.beginning())))
         .hasMessageContaining("was changed");
 

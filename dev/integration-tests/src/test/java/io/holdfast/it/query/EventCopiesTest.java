@@ -121,14 +121,12 @@ class EventCopiesTest {
 
   private List<Row> rowsWith(String text, String table) {
     return execute("SELECT * FROM %s." + table).stream()
-        .filter(
-            row ->
-                IntStream.range(0, row.size())
-                    .mapToObj(row::getBytesUnsafe)
-                    .anyMatch(
-                        value ->
-                            value != null
-                                && ISO_8859_1.decode(value.duplicate()).toString().contains(text)))
+        .filter(row ->
+            IntStream.range(0, row.size())
+                .mapToObj(row::getBytesUnsafe)
+                .anyMatch(value ->
+                    value != null
+                        && ISO_8859_1.decode(value.duplicate()).toString().contains(text)))
         .toList();
   }
 
@@ -286,14 +284,13 @@ class EventCopiesTest {
     awaitCopies("damaged-1", 3);
     Row row = rowsWith("original", "event_copies").get(0);
     copies(row)
-        .forEach(
-            (key, copy) ->
-                write(
-                    row,
-                    Map.of(
-                        key,
-                        ISO_8859_1.encode(
-                            ISO_8859_1.decode(copy).toString().replace("original", "tampered")))));
+        .forEach((key, copy) ->
+            write(
+                row,
+                Map.of(
+                    key,
+                    ISO_8859_1.encode(
+                        ISO_8859_1.decode(copy).toString().replace("original", "tampered")))));
     awaitCopies("tampered", 1);
     assertThat(readAlike("damaged", 2)).hasSize(3);
 

@@ -93,20 +93,18 @@ class ExactResumptionTest {
     gate.holdRequests(CqlRequest.FENCE_READ);
     crashing.send(event(2));
     await()
-        .until(
-            () ->
-                gate.heldAnswers() > 0
-                    && get(storage.readBatch("Cart|1", 2)).isPresent()
-                    && get(storage.readLogEnd(writer)) > end);
+        .until(() ->
+            gate.heldAnswers() > 0
+                && get(storage.readBatch("Cart|1", 2)).isPresent()
+                && get(storage.readLogEnd(writer)) > end);
     Offset caughtUp = catchUp();
 
     surviving.replay("Cart|1");
     gate.releaseAnswers();
     await()
-        .until(
-            () ->
-                get(storage.readLog(writer, end)).stream()
-                    .anyMatch(row -> row.voided().containsKey(end)));
+        .until(() ->
+            get(storage.readLog(writer, end)).stream()
+                .anyMatch(row -> row.voided().containsKey(end)));
     surviving.write(event(3));
 
     assertThat(Reader.sequenceNrs(after(caughtUp))).containsExactly(3L);

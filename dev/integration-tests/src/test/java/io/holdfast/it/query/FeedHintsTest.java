@@ -62,11 +62,10 @@ class FeedHintsTest {
       stored.add(stream + ":" + version);
     }
     await()
-        .untilAsserted(
-            () ->
-                assertThat(followed)
-                    .allSatisfy(
-                        events -> assertThat(events).containsExactlyInAnyOrderElementsOf(stored)));
+        .untilAsserted(() ->
+            assertThat(followed)
+                .allSatisfy(
+                    events -> assertThat(events).containsExactlyInAnyOrderElementsOf(stored)));
   }
 
   @Test

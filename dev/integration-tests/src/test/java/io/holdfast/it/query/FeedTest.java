@@ -252,15 +252,12 @@ class FeedTest {
   private static void awaitSameEvents(
       Reader reader, List<EventEnvelope<TestEvent>> live, String... expected) {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(
-                        events(
-                            reader.all(
-                                reader
-                                    .journal()
-                                    .<TestEvent>currentAllEvents(ALL, Offset.noOffset()))))
-                    .containsExactly(expected));
+        .untilAsserted(() ->
+            assertThat(
+                    events(
+                        reader.all(
+                            reader.journal().<TestEvent>currentAllEvents(ALL, Offset.noOffset()))))
+                .containsExactly(expected));
     await().untilAsserted(() -> assertThat(events(live)).containsExactly(expected));
   }
 
@@ -362,12 +359,10 @@ class FeedTest {
     Map<String, Integer> all = new HashMap<>();
     queries()
         .sliceRanges(4)
-        .forEach(
-            range ->
-                all.putAll(
-                    counts(
-                        current(
-                            ALL.slices(range.first(), range.second()), FeedOffset.beginning()))));
+        .forEach(range ->
+            all.putAll(
+                counts(
+                    current(ALL.slices(range.first(), range.second()), FeedOffset.beginning()))));
     assertThat(all).hasSize(4);
   }
 

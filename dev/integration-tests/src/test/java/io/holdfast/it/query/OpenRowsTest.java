@@ -261,12 +261,11 @@ class OpenRowsTest {
         reader.journal().allEvents(ALL, FeedOffset.beginning()), new CopyOnWriteArrayList<>());
 
     await()
-        .untilAsserted(
-            () ->
-                assertThat(Measurements.get(reading.system()).recentProblems().get("feed-stuck"))
-                    .contains(
-                        "row %s of the log of writer %s"
-                            .formatted(get(storage.readLogEnd(writer)), writer)));
+        .untilAsserted(() ->
+            assertThat(Measurements.get(reading.system()).recentProblems().get("feed-stuck"))
+                .contains(
+                    "row %s of the log of writer %s"
+                        .formatted(get(storage.readLogEnd(writer)), writer)));
   }
 
   @Test

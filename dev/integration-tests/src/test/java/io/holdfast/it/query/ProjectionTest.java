@@ -184,17 +184,16 @@ class ProjectionTest {
   static class OrderCounter extends JdbcHandler<EventEnvelope<RecordedEvent>, H2Session> {
     @Override
     public void process(H2Session session, EventEnvelope<RecordedEvent> event) throws Exception {
-      session.<Integer>withConnection(
-          connection -> {
-            try (PreparedStatement insert =
-                connection.prepareStatement(
-                    "INSERT INTO handled (stream, version, part) VALUES (?, ?, ?)")) {
-              insert.setString(1, event.persistenceId());
-              insert.setLong(2, event.sequenceNr());
-              insert.setInt(3, HoldfastReadJournal.partOf(event));
-              return insert.executeUpdate();
-            }
-          });
+      session.<Integer>withConnection(connection -> {
+        try (PreparedStatement insert =
+            connection.prepareStatement(
+                "INSERT INTO handled (stream, version, part) VALUES (?, ?, ?)")) {
+          insert.setString(1, event.persistenceId());
+          insert.setLong(2, event.sequenceNr());
+          insert.setInt(3, HoldfastReadJournal.partOf(event));
+          return insert.executeUpdate();
+        }
+      });
     }
   }
 
@@ -252,12 +251,11 @@ class ProjectionTest {
 
     private CompletionStage<CqlSession> attempt(ExecutionContext executor) {
       return FutureConverters.asJava(super.connect(executor))
-          .whenComplete(
-              (session, failure) -> {
-                if (failure != null) {
-                  system.log().warning("No session for offsets yet: {}", failure);
-                }
-              });
+          .whenComplete((session, failure) -> {
+            if (failure != null) {
+              system.log().warning("No session for offsets yet: {}", failure);
+            }
+          });
     }
   }
 
@@ -326,12 +324,10 @@ class ProjectionTest {
 
   private static int append(EventStore store, int round) {
     IntStream.range(0, STREAMS)
-        .mapToObj(
-            i ->
-                store.appendBatch(
-                    AppendBatchInput.of(
-                        "Order|" + i,
-                        List.of(NewEvent.of("Placed", round), NewEvent.of("Paid", 1)))))
+        .mapToObj(i ->
+            store.appendBatch(
+                AppendBatchInput.of(
+                    "Order|" + i, List.of(NewEvent.of("Placed", round), NewEvent.of("Paid", 1)))))
         .toList()
         .forEach(appended -> get(appended));
     return 2 * STREAMS;
@@ -586,20 +582,19 @@ class ProjectionTest {
       await().until(() -> Map.copyOf(SEEN).equals(expected));
       Set<String> offsets = ConcurrentHashMap.newKeySet();
       await()
-          .until(
-              () -> {
-                CASSANDRA
-                    .session()
-                    .execute(
-                        "SELECT manifest FROM %s.offset_store"
-                            .formatted(
-                                system
-                                    .settings()
-                                    .config()
-                                    .getString("pekko.projection.cassandra.offset-store.keyspace")))
-                    .forEach(row -> offsets.add(row.getString(0)));
-                return !offsets.isEmpty();
-              });
+          .until(() -> {
+            CASSANDRA
+                .session()
+                .execute(
+                    "SELECT manifest FROM %s.offset_store"
+                        .formatted(
+                            system
+                                .settings()
+                                .config()
+                                .getString("pekko.projection.cassandra.offset-store.keyspace")))
+                .forEach(row -> offsets.add(row.getString(0)));
+            return !offsets.isEmpty();
+          });
       assertThat(offsets).allMatch(manifest -> manifest.contains("774600202"));
     }
   }

@@ -233,10 +233,9 @@ class QuietTagsTest {
   private void write(String id, long first, String... tags) {
     List<PersistentRepr> events =
         IntStream.range(0, tags.length)
-            .mapToObj(
-                i ->
-                    JournalSystem.event(
-                        id, first + i, new Tagged(new TestEvent("added"), Set.of(tags[i]))))
+            .mapToObj(i ->
+                JournalSystem.event(
+                    id, first + i, new Tagged(new TestEvent("added"), Set.of(tags[i]))))
             .toList();
     assertThat(node.write(JournalSystem.atomic(events)).stored()).hasSize(tags.length);
   }

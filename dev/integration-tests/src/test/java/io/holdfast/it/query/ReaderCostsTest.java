@@ -54,13 +54,12 @@ class ReaderCostsTest {
   /** One stream for each lane, in their order. */
   private static final List<String> IDS =
       FeedFilter.sliceRanges(INSTANCES).stream()
-          .map(
-              slices ->
-                  IntStream.iterate(0, i -> i + 1)
-                      .mapToObj(i -> "s-" + i)
-                      .filter(FeedFilter.all().slices(slices.min(), slices.max())::includesStream)
-                      .findFirst()
-                      .orElseThrow())
+          .map(slices ->
+              IntStream.iterate(0, i -> i + 1)
+                  .mapToObj(i -> "s-" + i)
+                  .filter(FeedFilter.all().slices(slices.min(), slices.max())::includesStream)
+                  .findFirst()
+                  .orElseThrow())
           .toList();
 
   private final String keyspace = KEYSPACES.empty();
@@ -167,15 +166,14 @@ class ReaderCostsTest {
 
     List<CopyPlace> places = entries.stream().map(LogEntry::copy).toList();
     await()
-        .untilAsserted(
-            () ->
-                assertThat(
-                        get(storage.with(tables -> tables.copies().read(places, lanes)))
-                            .values()
-                            .stream()
-                            .flatMap(copies -> copies.batches().stream())
-                            .map(LogEntry::persistenceId))
-                    .containsExactlyInAnyOrderElementsOf(wanted));
+        .untilAsserted(() ->
+            assertThat(
+                    get(storage.with(tables -> tables.copies().read(places, lanes)))
+                        .values()
+                        .stream()
+                        .flatMap(copies -> copies.batches().stream())
+                        .map(LogEntry::persistenceId))
+                .containsExactlyInAnyOrderElementsOf(wanted));
   }
 
   @Test
@@ -251,15 +249,12 @@ class ReaderCostsTest {
 
     List<String> ids = follow(lane(5), before);
     await("three attempts to read it whole")
-        .until(
-            () ->
-                QueryLog.QUERIES.stream()
-                        .filter(
-                            query ->
-                                query.contains("lane_entries FROM")
-                                    && query.contains("position >= ?"))
-                        .count()
-                    >= 3);
+        .until(() ->
+            QueryLog.QUERIES.stream()
+                    .filter(query ->
+                        query.contains("lane_entries FROM") && query.contains("position >= ?"))
+                    .count()
+                >= 3);
     assertThat(ids).isEmpty();
 
     CASSANDRA

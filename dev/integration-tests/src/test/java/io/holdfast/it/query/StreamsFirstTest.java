@@ -93,12 +93,11 @@ class StreamsFirstTest {
 
   private void storeDeleted() {
     Map.of("Deleted|in a batch", 3, "Deleted|all", 6)
-        .forEach(
-            (id, deletedTo) -> {
-              store(id, 2, 4);
-              journal.deleteTo(id, deletedTo);
-              expect(id, deletedTo + 1, 6);
-            });
+        .forEach((id, deletedTo) -> {
+          store(id, 2, 4);
+          journal.deleteTo(id, deletedTo);
+          expect(id, deletedTo + 1, 6);
+        });
     store("Deleted|partition", 100, 3);
     journal.deleteTo("Deleted|partition", 101);
     expect("Deleted|partition", 102, 103);

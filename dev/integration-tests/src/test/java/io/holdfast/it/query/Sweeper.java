@@ -35,14 +35,13 @@ final class Sweeper {
         new StreamSweep(
             storage, clocks, from -> new Adoption(storage, clocks, () -> newWriter(storage), from));
     await()
-        .until(
-            () -> {
-              // The clock slows down, because four hours of silence would begin another sweep.
-              boolean isEarly = nanos.get() < Duration.ofMinutes(10).toNanos();
-              nanos.addAndGet(Duration.ofMillis(isEarly ? 10_000 : 500).toNanos());
-              sweep.maintain();
-              return isDone.call();
-            });
+        .until(() -> {
+          // The clock slows down, because four hours of silence would begin another sweep.
+          boolean isEarly = nanos.get() < Duration.ofMinutes(10).toNanos();
+          nanos.addAndGet(Duration.ofMillis(isEarly ? 10_000 : 500).toNanos());
+          sweep.maintain();
+          return isDone.call();
+        });
     sweep.close();
   }
 

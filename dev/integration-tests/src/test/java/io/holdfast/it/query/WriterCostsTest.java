@@ -173,11 +173,10 @@ class WriterCostsTest {
     }
     WriterListReader list = new WriterListReader(storage, ended -> {}, () -> {}, () -> {});
     await()
-        .until(
-            () -> {
-              writers.forEach(writer -> get(writer.maintain()));
-              return growing(list).isEmpty();
-            });
+        .until(() -> {
+          writers.forEach(writer -> get(writer.maintain()));
+          return growing(list).isEmpty();
+        });
     get(write(writers.get(0), "more"));
     await().until(() -> growing(list).equals(List.of(writers.get(0).id())));
 

@@ -262,11 +262,10 @@ class IndexedReadsTest {
 
   private void compare(List<StreamDomainEvent<?>> all, ReadStreamOptions options, Random random) {
     List<StreamDomainEvent<?>> expected = new ArrayList<>(all);
-    expected.removeIf(
-        event ->
-            event.version() < options.fromVersion()
-                || event.version() > options.toVersion()
-                || !options.query().matches(event.type(), event.tags()));
+    expected.removeIf(event ->
+        event.version() < options.fromVersion()
+            || event.version() > options.toVersion()
+            || !options.query().matches(event.type(), event.tags()));
     if (options.reverse()) {
       Collections.reverse(expected);
     }
@@ -281,11 +280,10 @@ class IndexedReadsTest {
     ReadStreamResult page = get(store.readStream(STREAM, options, 20_000));
     List<StreamDomainEvent<?>> events = new ArrayList<>(page.events());
     page.continueFrom()
-        .ifPresent(
-            next ->
-                events.addAll(
-                    readInPages(
-                        options.reverse() ? options.toVersion(next) : options.fromVersion(next))));
+        .ifPresent(next ->
+            events.addAll(
+                readInPages(
+                    options.reverse() ? options.toVersion(next) : options.fromVersion(next))));
     return events;
   }
 }

@@ -94,16 +94,15 @@ class ManyDeletedEventsTest {
         PersistenceQuery.get(cluster.node(0).system())
             .getReadJournalFor(HoldfastReadJournal.class, HoldfastReadJournal.IDENTIFIER);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(
-                        timed(
-                            "query",
-                            () ->
-                                queries
-                                    .currentEventsByPersistenceId("s", 0, Long.MAX_VALUE)
-                                    .runWith(Sink.seq(), cluster.node(0).system())))
-                    .hasSizeBetween(KEPT, 3 * KEPT));
+        .untilAsserted(() ->
+            assertThat(
+                    timed(
+                        "query",
+                        () ->
+                            queries
+                                .currentEventsByPersistenceId("s", 0, Long.MAX_VALUE)
+                                .runWith(Sink.seq(), cluster.node(0).system())))
+                .hasSizeBetween(KEPT, 3 * KEPT));
     assertThat(Tombstones.mostInARead(CASSANDRA, keyspace, "events")).isLessThan(MAX_TOMBSTONES);
   }
 

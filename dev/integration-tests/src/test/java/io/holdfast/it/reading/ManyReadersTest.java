@@ -169,12 +169,11 @@ class ManyReadersTest {
       begun.add(this);
       run = running.first();
       end = running.second();
-      end.whenComplete(
-          (done, failure) -> {
-            if (failure != null) {
-              first.completeExceptionally(failure);
-            }
-          });
+      end.whenComplete((done, failure) -> {
+        if (failure != null) {
+          first.completeExceptionally(failure);
+        }
+      });
     }
 
     private CompletionStage<Void> take(StreamDomainEvent<?> event) {
@@ -249,12 +248,11 @@ class ManyReadersTest {
     assertThat(gettingOn).isNotEmpty();
     assertThat(refused).isNotEmpty();
     assertThat(refused)
-        .allSatisfy(
-            failure ->
-                assertThat(failure)
-                    .isInstanceOf(OverloadedException.class)
-                    .hasMessageContaining("holdfast.cassandra.max-read-bytes")
-                    .hasMessageContaining(stream));
+        .allSatisfy(failure ->
+            assertThat(failure)
+                .isInstanceOf(OverloadedException.class)
+                .hasMessageContaining("holdfast.cassandra.max-read-bytes")
+                .hasMessageContaining(stream));
     assertThat(storage.heldReadBytes()).isPositive().isLessThanOrEqualTo(MAX_READ_BYTES);
     return gettingOn;
   }
@@ -265,11 +263,10 @@ class ManyReadersTest {
     readers.forEach(reader -> reader.mayGoOn.complete(null));
     for (Reader reader : readers) {
       await()
-          .until(
-              () -> {
-                assertThat(storage.heldReadBytes()).isLessThanOrEqualTo(MAX_READ_BYTES);
-                return reader.end.toCompletableFuture().isDone();
-              });
+          .until(() -> {
+            assertThat(storage.heldReadBytes()).isLessThanOrEqualTo(MAX_READ_BYTES);
+            return reader.end.toCompletableFuture().isDone();
+          });
       reader.takeAll();
       assertThat(reader.versions).hasSize(500 + STREAMS);
     }
@@ -304,10 +301,9 @@ class ManyReadersTest {
     CompletableFuture<?> read =
         store
             .streamEvents(LARGE, ReadStreamOptions.all())
-            .map(
-                event -> {
-                  throw new IllegalArgumentException("of the reader");
-                })
+            .map(event -> {
+              throw new IllegalArgumentException("of the reader");
+            })
             .runWith(Sink.ignore(), cluster.node(0).system())
             .toCompletableFuture();
     await().until(read::isCompletedExceptionally);
@@ -359,11 +355,10 @@ class ManyReadersTest {
     assertThat(first.continueFrom()).hasValue(4);
     List<CompletableFuture<ReadStreamResult>> all =
         IntStream.range(0, READERS)
-            .mapToObj(
-                i ->
-                    store
-                        .readStream(LARGE, ReadStreamOptions.all().fromVersion(4))
-                        .toCompletableFuture())
+            .mapToObj(i ->
+                store
+                    .readStream(LARGE, ReadStreamOptions.all().fromVersion(4))
+                    .toCompletableFuture())
             .toList();
     for (CompletableFuture<ReadStreamResult> read : all) {
       Object answer = get(read.handle((result, failure) -> failure == null ? result : failure));

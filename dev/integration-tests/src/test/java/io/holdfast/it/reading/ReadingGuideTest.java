@@ -59,10 +59,8 @@ class ReadingGuideTest {
       ReadStreamOptions page = ReadStreamOptions.all().limit(2);
       return store
           .readStream("Meter|17", page)
-          .thenCompose(
-              first ->
-                  store.readStream(
-                      "Meter|17", page.fromVersion(first.continueFrom().orElseThrow())));
+          .thenCompose(first ->
+              store.readStream("Meter|17", page.fromVersion(first.continueFrom().orElseThrow())));
     }
   }
 
@@ -277,13 +275,12 @@ class ReadingGuideTest {
     List<String> arrived = new CopyOnWriteArrayList<>();
     List<UniqueKillSwitch> subscriptions =
         streams.stream()
-            .map(
-                stream ->
-                    store
-                        .subscribeToStream(stream, 1)
-                        .viaMat(KillSwitches.single(), Keep.right())
-                        .to(Sink.foreach(event -> arrived.add(stream + event.version())))
-                        .run(system))
+            .map(stream ->
+                store
+                    .subscribeToStream(stream, 1)
+                    .viaMat(KillSwitches.single(), Keep.right())
+                    .to(Sink.foreach(event -> arrived.add(stream + event.version())))
+                    .run(system))
             .toList();
     streams.forEach(stream -> append(third.store(), stream, 1));
     cluster.leave(third);

@@ -295,13 +295,12 @@ class SearchTest {
         CASSANDRA.session().execute("SELECT name, value FROM " + name + ".settings").all();
     execute("TRUNCATE " + name + ".settings");
     long writeTime = begin.minus(Duration.ofDays(7)).toEpochMilli() * 1_000;
-    settings.forEach(
-        row ->
-            execute(
-                "INSERT INTO " + name + ".settings (name, value) VALUES (?, ?) USING TIMESTAMP ?",
-                row.getString(0),
-                row.getString(1),
-                writeTime));
+    settings.forEach(row ->
+        execute(
+            "INSERT INTO " + name + ".settings (name, value) VALUES (?, ?) USING TIMESTAMP ?",
+            row.getString(0),
+            row.getString(1),
+            writeTime));
     return name;
   }
 

@@ -46,14 +46,14 @@ class DeploymentsAndOutagesTest {
     Config config =
         ConfigFactory.parseString(
                 """
-            pekko.cluster {
-              downing-provider-class = "" # The test downs the killed node.
-              failure-detector { heartbeat-interval = 300 ms, acceptable-heartbeat-pause = 2 s }
-              sharding.retry-interval = 300 ms
-            }
-            # A request that is lost with the killed node is retried after a part of these times.
-            holdfast.event-store { number-of-shards = 4, append-timeout = 30 s, read-timeout = 30 s }
-            """)
+                pekko.cluster {
+                  downing-provider-class = "" # The test downs the killed node.
+                  failure-detector { heartbeat-interval = 300 ms, acceptable-heartbeat-pause = 2 s }
+                  sharding.retry-interval = 300 ms
+                }
+                # A request that is lost with the killed node is retried after a part of these times.
+                holdfast.event-store { number-of-shards = 4, append-timeout = 30 s, read-timeout = 30 s }
+                """)
             .withFallback(
                 TestConfig.node(CASSANDRA, KEYSPACES.empty(), ReadModelContract.SETTINGS));
     ChildJvm newBuild =

@@ -62,13 +62,13 @@ class FrozenNodeTest {
     Config config =
         ConfigFactory.parseString(
                 """
-            pekko.cluster {
-              downing-provider-class = "" # The test downs the frozen node.
-              failure-detector { heartbeat-interval = 300 ms, acceptable-heartbeat-pause = 2 s }
-              sharding.retry-interval = 300 ms
-            }
-            holdfast.event-store { number-of-shards = 4, append-timeout = 30 s, read-timeout = 30 s }
-            """)
+                pekko.cluster {
+                  downing-provider-class = "" # The test downs the frozen node.
+                  failure-detector { heartbeat-interval = 300 ms, acceptable-heartbeat-pause = 2 s }
+                  sharding.retry-interval = 300 ms
+                }
+                holdfast.event-store { number-of-shards = 4, append-timeout = 30 s, read-timeout = 30 s }
+                """)
             .withFallback(
                 TestConfig.node(CASSANDRA, KEYSPACES.empty(), ReadModelContract.SETTINGS));
     BlockingQueue<String> answers = new LinkedBlockingQueue<>();
@@ -111,12 +111,11 @@ class FrozenNodeTest {
       assertThat(Patience.take(answers)).as("the second transaction").isEqualTo(address);
       List<JdbcReadModel> models =
           NAMES.stream()
-              .map(
-                  name ->
-                      JdbcReadModel.builder(pools.get(NAMES.indexOf(name)), name)
-                          .handlerTimeout(Duration.ofSeconds(2))
-                          .build(store.streams("Booking", Booking.class), EffectLog::add)
-                          .start())
+              .map(name ->
+                  JdbcReadModel.builder(pools.get(NAMES.indexOf(name)), name)
+                      .handlerTimeout(Duration.ofSeconds(2))
+                      .build(store.streams("Booking", Booking.class), EffectLog::add)
+                      .start())
               .toList();
       models.forEach(model -> get(model.subscription().started()));
       frozen.freeze();

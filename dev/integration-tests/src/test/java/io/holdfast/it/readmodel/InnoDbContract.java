@@ -123,7 +123,8 @@ abstract class InnoDbContract extends InMemoryStoreContract {
     log.execute(
         """
         INSERT INTO holdfast_offsets VALUES ('other', 0, REPEAT('x', 3000000));
-        INSERT INTO holdfast_batches VALUES ('other', 0, 0, 1, REPEAT('x', 3000000))""");
+        INSERT INTO holdfast_batches VALUES ('other', 0, 0, 1, REPEAT('x', 3000000))\
+        """);
     assertThat(log.count("holdfast_offsets WHERE LENGTH(feed_offset) = 3000000")).isEqualTo(1);
     assertThat(log.count("holdfast_batches WHERE LENGTH(versions) = 3000000")).isEqualTo(1);
   }
@@ -163,11 +164,10 @@ abstract class InnoDbContract extends InMemoryStoreContract {
   @Override
   void awaitOldTables() {
     await()
-        .until(
-            () ->
-                log.count(
-                        "information_schema.tables WHERE table_schema = DATABASE() AND create_time >= NOW() - INTERVAL 1 SECOND")
-                    == 0);
+        .until(() ->
+            log.count(
+                    "information_schema.tables WHERE table_schema = DATABASE() AND create_time >= NOW() - INTERVAL 1 SECOND")
+                == 0);
   }
 
   @ParameterizedTest

@@ -67,11 +67,10 @@ class MySqlReadModelTest extends InnoDbContract {
       String copy = "old_%s.%s".formatted(name, "`" + table + "`");
       log.execute("CREATE TABLE %s AS SELECT * FROM %s".formatted(copy, table));
       Object create = jdbc.queryForMap("SHOW CREATE TABLE " + table).get("Create Table");
-      script.add(
-          () ->
-              log.execute(
-                  "DROP TABLE %1$s; %2$s; INSERT INTO %1$s SELECT * FROM %3$s"
-                      .formatted(table, create, copy)));
+      script.add(() ->
+          log.execute(
+              "DROP TABLE %1$s; %2$s; INSERT INTO %1$s SELECT * FROM %3$s"
+                  .formatted(table, create, copy)));
     }
     return script;
   }

@@ -177,7 +177,8 @@ class PostgresReadModelTest extends ReadModelContract {
         INSERT INTO holdfast_offsets SELECT 'other', nr, text FROM %1$s;
         INSERT INTO holdfast_streams SELECT 'other', text, nr FROM %1$s;
         INSERT INTO holdfast_batches SELECT 'other', nr, 0, 1, text FROM %1$s;
-        INSERT INTO holdfast_parked SELECT 'other', text, nr, text FROM %1$s"""
+        INSERT INTO holdfast_parked SELECT 'other', text, nr, text FROM %1$s\
+        """
             .formatted("guests WHERE nr < 100"));
     assertWaitsFor(() -> postgres.restoreDump(2), 2, "pg_restore is connected");
   }
@@ -187,7 +188,8 @@ class PostgresReadModelTest extends ReadModelContract {
         """
         CREATE OR REPLACE FUNCTION gate() RETURNS BOOLEAN AS 'SELECT pg_advisory_xact_lock(7) IS NOT NULL' LANGUAGE SQL;
         CREATE TABLE %1$s (nr INT CHECK (gate()), text TEXT);
-        INSERT INTO %1$s SELECT nr, md5(nr::text) FROM generate_series(1, %2$s) nr"""
+        INSERT INTO %1$s SELECT nr, md5(nr::text) FROM generate_series(1, %2$s) nr\
+        """
             .formatted(table, rows));
   }
 
@@ -238,7 +240,8 @@ class PostgresReadModelTest extends ReadModelContract {
         CREATE TABLE rooms AS SELECT 1 AS nr;
         CREATE INDEX large ON rooms (gated(nr));
         CREATE TABLE users (id BIGINT);
-        CREATE UNIQUE INDEX one_row_each ON users (id)""");
+        CREATE UNIQUE INDEX one_row_each ON users (id)\
+        """);
     then =
         (connection, event) ->
             Invoices.run(
@@ -259,9 +262,8 @@ class PostgresReadModelTest extends ReadModelContract {
       restored = begin(postgres::restoreScript);
       await().until(() -> log.count("pg_locks WHERE locktype = 'advisory' AND NOT granted") == 1);
       await()
-          .until(
-              () ->
-                  log.count("users") > 20 || status(model).error().orElse("").contains("resume()"));
+          .until(() ->
+              log.count("users") > 20 || status(model).error().orElse("").contains("resume()"));
       assertThat(log.count("users")).isEqualTo(20);
     }
     get(restored);
@@ -319,11 +321,10 @@ class PostgresReadModelTest extends ReadModelContract {
 
       CompletableFuture<String> ofRebuild = new CompletableFuture<>();
       get(
-          model.rebuild(
-              connection -> {
-                ofRebuild.complete(valueOf(connection, level));
-                EffectLog.clear(connection);
-              }));
+          model.rebuild(connection -> {
+            ofRebuild.complete(valueOf(connection, level));
+            EffectLog.clear(connection);
+          }));
       assertComplete(model);
 
       assertThat(get(ofRebuild)).isEqualTo("read committed");

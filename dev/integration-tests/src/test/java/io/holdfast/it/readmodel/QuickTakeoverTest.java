@@ -250,12 +250,11 @@ class QuickTakeoverTest {
 
   private void awaitReturn() {
     await()
-        .until(
-            () ->
-                managers.stream()
-                    .filter(name -> workflows.subscription(name).runsHere(0))
-                    .toList()
-                    .equals(List.of(managers.get(1))));
+        .until(() ->
+            managers.stream()
+                .filter(name -> workflows.subscription(name).runsHere(0))
+                .toList()
+                .equals(List.of(managers.get(1))));
     await().until(() -> IntStream.range(0, 4).filter(readModel::runsHere).count() <= 2);
   }
 
@@ -282,11 +281,10 @@ class QuickTakeoverTest {
             .streams(type, Booking.class)
             .append(id, new Booked(1))
             .thenRun(ifStored)
-            .exceptionallyCompose(
-                failure ->
-                    hasCutOff && failure.getCause() instanceof UnavailableException
-                        ? completedFuture(null)
-                        : failedFuture(failure)));
+            .exceptionallyCompose(failure ->
+                hasCutOff && failure.getCause() instanceof UnavailableException
+                    ? completedFuture(null)
+                    : failedFuture(failure)));
   }
 
   /** Lets the load run on, and waits until the work of its first half is done. */

@@ -236,15 +236,14 @@ abstract class ReadModelContract {
 
   private void restore() {
     new TransactionTemplate(new DataSourceTransactionManager(pool))
-        .executeWithoutResult(
-            status -> {
-              // In the order of the read model, so that there is no deadlock.
-              log.execute("SELECT * FROM holdfast_offsets ORDER BY instance_nr FOR UPDATE");
-              for (String table : TABLES) {
-                log.execute("DELETE FROM " + table);
-                log.execute("INSERT INTO " + table + " SELECT * FROM old_" + table);
-              }
-            });
+        .executeWithoutResult(status -> {
+          // In the order of the read model, so that there is no deadlock.
+          log.execute("SELECT * FROM holdfast_offsets ORDER BY instance_nr FOR UPDATE");
+          for (String table : TABLES) {
+            log.execute("DELETE FROM " + table);
+            log.execute("INSERT INTO " + table + " SELECT * FROM old_" + table);
+          }
+        });
   }
 
   @Test
@@ -344,10 +343,9 @@ abstract class ReadModelContract {
   private static boolean aRebuildIsInTheDatabase() {
     return Thread.getAllStackTraces().values().stream()
         .map(stack -> Arrays.stream(stack).map(StackTraceElement::getMethodName).toList())
-        .anyMatch(
-            methods ->
-                methods.contains("rebuild")
-                    && (methods.contains("storeOffset") || methods.contains("lockOffsets")));
+        .anyMatch(methods ->
+            methods.contains("rebuild")
+                && (methods.contains("storeOffset") || methods.contains("lockOffsets")));
   }
 
   /** A framework creates its statements past the connection that the handler gets. */
@@ -378,11 +376,10 @@ abstract class ReadModelContract {
     JdbcReadModel model = start();
     catchUp(model);
     CompletionStage<Void> rebuilt =
-        model.rebuild(
-            connection -> {
-              EffectLog.clear(connection);
-              connection.commit();
-            });
+        model.rebuild(connection -> {
+          EffectLog.clear(connection);
+          connection.commit();
+        });
     assertThat(failure(rebuilt, RejectedException.class))
         .hasMessageContainingAll(name, "unchanged", "commit is not allowed");
     FeedOffset foreign = get(InMemoryEventStore.of().findOffset(FeedOffset.now()));
@@ -569,13 +566,12 @@ abstract class ReadModelContract {
               connection, "INSERT INTO guests VALUES ('%s')".formatted(event.subject()));
           after.handle(connection, event);
         };
-    builder.onErased(
-        (connection, subject) -> {
-          if (subject.equals(refusedSubject)) {
-            throw new SQLException("secret", "22021");
-          }
-          EffectLog.execute(connection, "DELETE FROM guests WHERE id = '%s'".formatted(subject));
-        });
+    builder.onErased((connection, subject) -> {
+      if (subject.equals(refusedSubject)) {
+        throw new SQLException("secret", "22021");
+      }
+      EffectLog.execute(connection, "DELETE FROM guests WHERE id = '%s'".formatted(subject));
+    });
     return start();
   }
 
@@ -612,13 +608,12 @@ abstract class ReadModelContract {
   void removesASubjectThatIsErasedDuringTheReplayOfItsEvent() {
     append("a", new Booked(-15));
     JdbcReadModel model =
-        startWithGuests(
-            (connection, event) -> {
-              if (calls.get() == 1) {
-                throw new ParkEventException("not yet");
-              }
-              get(store().subjects().erase("guest-15"));
-            });
+        startWithGuests((connection, event) -> {
+          if (calls.get() == 1) {
+            throw new ParkEventException("not yet");
+          }
+          get(store().subjects().erase("guest-15"));
+        });
     catchUp(model);
     await().until(() -> log.count("holdfast_parked") == 1);
 
@@ -685,12 +680,11 @@ abstract class ReadModelContract {
     acceptUpgrades();
     CompletableFuture<CompletionStage<ReplayedEvents>> replay = new CompletableFuture<>();
     get(
-        model.rebuild(
-            connection -> {
-              EffectLog.clear(connection);
-              replay.complete(model.subscription().replayParked());
-              await().until(() -> log.count(blockedSessions()) > 0);
-            }));
+        model.rebuild(connection -> {
+          EffectLog.clear(connection);
+          replay.complete(model.subscription().replayParked());
+          await().until(() -> log.count(blockedSessions()) > 0);
+        }));
     get(get(replay));
     awaitNoneParked(model);
     assertComplete(model);
@@ -767,10 +761,9 @@ abstract class ReadModelContract {
 
     get(subscription.pause());
     await()
-        .until(
-            () ->
-                get(subscription.status()).instances().stream()
-                    .allMatch(instance -> instance.state() == State.PAUSED));
+        .until(() ->
+            get(subscription.status()).instances().stream()
+                .allMatch(instance -> instance.state() == State.PAUSED));
     restore();
     get(subscription.rescale(2));
     get(subscription.resume());
@@ -946,11 +939,10 @@ abstract class ReadModelContract {
     JdbcReadModel model = start();
     catchUp(model);
     failure(
-        model.rebuild(
-            connection -> {
-              EffectLog.execute(connection, "ROLLBACK");
-              EffectLog.clear(connection);
-            }),
+        model.rebuild(connection -> {
+          EffectLog.execute(connection, "ROLLBACK");
+          EffectLog.clear(connection);
+        }),
         UnavailableException.class);
     assertComplete(model);
   }
@@ -973,11 +965,10 @@ abstract class ReadModelContract {
     catchUp(model);
     assertThat(get(model.subscription().parked()))
         .singleElement()
-        .satisfies(
-            parked -> {
-              assertThat(parked.streamId()).isEqualTo(bookings.streamId("bad"));
-              assertThat(parked.error()).contains(error);
-            });
+        .satisfies(parked -> {
+          assertThat(parked.streamId()).isEqualTo(bookings.streamId("bad"));
+          assertThat(parked.error()).contains(error);
+        });
     assertThat(log.count("effects")).isEqualTo(1);
   }
 
@@ -1029,11 +1020,10 @@ abstract class ReadModelContract {
   @Test
   @Tag("slow")
   void parksAnEventThatFailsAfterAChangeOfTheSchema() {
-    failAtOneEvent(
-        connection -> {
-          EffectLog.execute(connection, "CREATE TABLE IF NOT EXISTS archive (nr INT)");
-          throw new SQLException("no such customer");
-        });
+    failAtOneEvent(connection -> {
+      EffectLog.execute(connection, "CREATE TABLE IF NOT EXISTS archive (nr INT)");
+      throw new SQLException("no such customer");
+    });
     JdbcReadModel model = start();
     catchUp(model);
     assertThat(get(model.subscription().parked()))

@@ -63,12 +63,11 @@ class ReadModelsGuideTest {
 
   static class Maintenance {
     static CompletionStage<Void> rebuild(JdbcReadModel payments) {
-      return payments.rebuild(
-          connection -> {
-            try (Statement statement = connection.createStatement()) {
-              statement.executeUpdate("DELETE FROM payments");
-            }
-          });
+      return payments.rebuild(connection -> {
+        try (Statement statement = connection.createStatement()) {
+          statement.executeUpdate("DELETE FROM payments");
+        }
+      });
     }
   }
 

@@ -138,10 +138,9 @@ class RollbackTest {
     try (Node next = new Node(true)) {
       next.all.forEach(subscription -> get(subscription.pause()));
       await()
-          .until(
-              () ->
-                  next.all.stream()
-                      .allMatch(subscription -> status(subscription).state() == State.PAUSED));
+          .until(() ->
+              next.all.stream()
+                  .allMatch(subscription -> status(subscription).state() == State.PAUSED));
       get(next.bookings.append("1", new Upgraded(1), new Booked(2)));
       get(next.bookings.append("2", new Booked(1)));
 

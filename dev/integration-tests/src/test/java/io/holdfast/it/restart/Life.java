@@ -162,13 +162,12 @@ final class Life {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(15))
-        .until(
-            () -> {
-              boolean isStored = adds.stream().anyMatch(CompletableFuture::isDone);
-              if (!isStored && Integer.bitCount(polls.incrementAndGet()) == 1) {
-                adds.add(Counter.add(current(), 1));
-              }
-              return isStored;
-            });
+        .until(() -> {
+          boolean isStored = adds.stream().anyMatch(CompletableFuture::isDone);
+          if (!isStored && Integer.bitCount(polls.incrementAndGet()) == 1) {
+            adds.add(Counter.add(current(), 1));
+          }
+          return isStored;
+        });
   }
 }

@@ -85,12 +85,11 @@ final class TypedCounter extends EventSourcedBehavior<Object, Long, Tally> {
       pass(Point.COMMAND);
       return Effect()
           .persist(tally.nextEvents(add.events()))
-          .thenRun(
-              (Tally next) -> {
-                counter.witness().onStored(next.count());
-                pass(Point.EVENTS_STORED);
-                add.stored().complete(null);
-              });
+          .thenRun((Tally next) -> {
+            counter.witness().onStored(next.count());
+            pass(Point.EVENTS_STORED);
+            add.stored().complete(null);
+          });
     };
   }
 

@@ -251,11 +251,10 @@ class EvolvedEventsTest {
         List.of(new Placed("book", "SEK"), new Placed(LONG, "SEK"), "ä", new Shipped(LONG), "");
     String stream = newStream();
     IntStream.range(0, written.size())
-        .forEach(
-            i ->
-                get(
-                    store(i % 2, serializer)
-                        .append(AppendEventInput.of(stream, NewEvent.of(written.get(i))))));
+        .forEach(i ->
+            get(
+                store(i % 2, serializer)
+                    .append(AppendEventInput.of(stream, NewEvent.of(written.get(i))))));
     assertThat(payloads(get(store(0, serializer).readStream(stream)))).isEqualTo(written);
     assertThat(IntStream.rangeClosed(1, 5).mapToObj(i -> row(stream, i)))
         .extracting(row -> row.getString("content_type"))

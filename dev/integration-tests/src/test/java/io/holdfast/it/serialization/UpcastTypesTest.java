@@ -249,14 +249,13 @@ class UpcastTypesTest {
   @Test
   void aConditionSeesAFormerVersionOfABusyType() {
     EventStore store =
-        busy(
-            (others, check) -> {
-              if (check < 3) {
-                tick(others, check + 1);
-              } else {
-                get(others.append(AppendEventInput.of(STREAM, "Placed", "former")));
-              }
-            });
+        busy((others, check) -> {
+          if (check < 3) {
+            tick(others, check + 1);
+          } else {
+            get(others.append(AppendEventInput.of(STREAM, "Placed", "former")));
+          }
+        });
     assertThat(shipOnce(store)).isInstanceOf(AppendOutcome.Conflict.class);
   }
 

@@ -129,16 +129,15 @@ class MovingStreamsTest {
       }
       long began = System.nanoTime();
       call.apply((int) calls.get())
-          .whenComplete(
-              (done, failure) -> {
-                slowestMillis.merge(kind, (System.nanoTime() - began) / 1_000_000, Math::max);
-                if (failure != null) {
-                  failures.add(kind + ": " + failure);
-                }
-                calls.incrementAndGet();
-                CompletableFuture.delayedExecutor(pauseMillis, MILLISECONDS, Runnable::run)
-                    .execute(this::next);
-              });
+          .whenComplete((done, failure) -> {
+            slowestMillis.merge(kind, (System.nanoTime() - began) / 1_000_000, Math::max);
+            if (failure != null) {
+              failures.add(kind + ": " + failure);
+            }
+            calls.incrementAndGet();
+            CompletableFuture.delayedExecutor(pauseMillis, MILLISECONDS, Runnable::run)
+                .execute(this::next);
+          });
     }
   }
 
@@ -152,21 +151,18 @@ class MovingStreamsTest {
 
   private Node start(String settings) {
     Behavior<DeadLetter> counter =
-        Behaviors.receiveMessage(
-            letter -> {
-              dropped.addAndGet(letter.message() instanceof Dropped ? 1 : 0);
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(letter -> {
+          dropped.addAndGet(letter.message() instanceof Dropped ? 1 : 0);
+          return Behaviors.same();
+        });
     ActorSystem<Void> system =
         ActorSystem.create(
-            Behaviors.setup(
-                context -> {
-                  var subscribe =
-                      new EventStream.Subscribe<>(
-                          DeadLetter.class, context.spawnAnonymous(counter));
-                  context.getSystem().eventStream().tell(subscribe);
-                  return Behaviors.empty();
-                }),
+            Behaviors.setup(context -> {
+              var subscribe =
+                  new EventStream.Subscribe<>(DeadLetter.class, context.spawnAnonymous(counter));
+              context.getSystem().eventStream().tell(subscribe);
+              return Behaviors.empty();
+            }),
             "moving",
             ConfigFactory.parseString(
                     """
@@ -299,11 +295,10 @@ class MovingStreamsTest {
     System.out.println("Dropped messages: " + dropped + ", slowest calls in ms: " + slowestMillis);
     Map<String, Long> stored =
         get(nodes.get(0).store().getStreamVersions(List.copyOf(acknowledged.keySet())));
-    assertSoftly(
-        softly -> {
-          softly.assertThat(failures).isEmpty();
-          softly.assertThat(stored).isEqualTo(acknowledged);
-        });
+    assertSoftly(softly -> {
+      softly.assertThat(failures).isEmpty();
+      softly.assertThat(stored).isEqualTo(acknowledged);
+    });
   }
 
   /** The oldest node leaves each time, so the coordinator moves, too. */
@@ -390,11 +385,10 @@ class MovingStreamsTest {
       await().until(() -> gate.heldAnswers() > 0);
       host.system().terminate();
       await()
-          .until(
-              () ->
-                  ((ActorIdentity) ask(host, REGION + "/0/HandOffStopper", new Identify(0)))
-                      .getActorRef()
-                      .isPresent());
+          .until(() ->
+              ((ActorIdentity) ask(host, REGION + "/0/HandOffStopper", new Identify(0)))
+                  .getActorRef()
+                  .isPresent());
       long began = System.nanoTime();
       gate.releaseAnswers();
       get(transfer);

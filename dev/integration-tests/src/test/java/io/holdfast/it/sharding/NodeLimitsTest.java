@@ -127,10 +127,9 @@ class NodeLimitsTest {
 
     int admitted = CONCURRENT + QUEUED;
     assertThat(outcomes.subList(admitted, 150))
-        .allSatisfy(
-            one ->
-                assertThat(one)
-                    .isCompletedWithValueMatching(AppendOutcome.Overloaded.class::isInstance));
+        .allSatisfy(one ->
+            assertThat(one)
+                .isCompletedWithValueMatching(AppendOutcome.Overloaded.class::isInstance));
     assertThat(refused() - refusedBefore).isEqualTo(51);
 
     assertThat(get(store.tryAppend(AppendEventInput.of("Unread|1", "Noted", new Object()))))
@@ -171,13 +170,11 @@ class NodeLimitsTest {
     await().until(() -> gate.heldAnswers() > 0);
     gate.releaseAnswers();
     replies.values().forEach(reply -> get(reply));
-    replies.forEach(
-        (id, reply) -> {
-          assertThat(get(reply))
-              .isInstanceOfAny(StreamReply.Appended.class, StreamReply.Overloaded.class);
-          assertThat(get(store.streamExists(id)))
-              .isEqualTo(get(reply) instanceof StreamReply.Appended);
-        });
+    replies.forEach((id, reply) -> {
+      assertThat(get(reply))
+          .isInstanceOfAny(StreamReply.Appended.class, StreamReply.Overloaded.class);
+      assertThat(get(store.streamExists(id))).isEqualTo(get(reply) instanceof StreamReply.Appended);
+    });
     assertThat(replies.values()).anyMatch(reply -> get(reply) instanceof StreamReply.Appended);
   }
 
@@ -221,11 +218,10 @@ class NodeLimitsTest {
 
     for (int node : List.of(0, 1)) {
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(activeOn(node))
-                      .hasSizeLessThanOrEqualTo(ACTIVE)
-                      .noneMatch(id -> id.startsWith("Absent")));
+          .untilAsserted(() ->
+              assertThat(activeOn(node))
+                  .hasSizeLessThanOrEqualTo(ACTIVE)
+                  .noneMatch(id -> id.startsWith("Absent")));
     }
   }
 }

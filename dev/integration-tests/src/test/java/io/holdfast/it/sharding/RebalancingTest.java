@@ -69,18 +69,16 @@ class RebalancingTest {
           .append(AppendEventInput.of(stream, event).withExpectedVersion(acknowledged.size()))
           .toCompletableFuture()
           .thenAccept(result -> acknowledge(id, result.currentVersion()))
-          .exceptionallyCompose(
-              failure -> {
-                Throwable cause =
-                    failure instanceof CompletionException ? failure.getCause() : failure;
-                assertThat(cause).isInstanceOf(EventStoreException.class);
-                if (cause instanceof ConcurrencyException conflict) {
-                  // Nobody else writes here: our own append of unknown outcome was stored.
-                  acknowledge(id, conflict.actualVersion());
-                  return CompletableFuture.completedFuture(null);
-                }
-                return appendOnce(store, id);
-              });
+          .exceptionallyCompose(failure -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            assertThat(cause).isInstanceOf(EventStoreException.class);
+            if (cause instanceof ConcurrencyException conflict) {
+              // Nobody else writes here: our own append of unknown outcome was stored.
+              acknowledge(id, conflict.actualVersion());
+              return CompletableFuture.completedFuture(null);
+            }
+            return appendOnce(store, id);
+          });
     }
 
     private void acknowledge(String id, long version) {
@@ -142,14 +140,13 @@ class RebalancingTest {
     List<Integer> goals =
         clients.stream().map(client -> client.acknowledged.size() + appends).toList();
     await()
-        .until(
-            () -> {
-              for (int i = 0; i < clients.size(); i++) {
-                if (clients.get(i).acknowledged.size() < goals.get(i)) {
-                  return false;
-                }
-              }
-              return true;
-            });
+        .until(() -> {
+          for (int i = 0; i < clients.size(); i++) {
+            if (clients.get(i).acknowledged.size() < goals.get(i)) {
+              return false;
+            }
+          }
+          return true;
+        });
   }
 }

@@ -223,11 +223,10 @@ class SystemEndTest {
       }
 
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(calls.stream().filter(call -> !call.outcome().isDone()))
-                      .as("calls without an answer")
-                      .isEmpty());
+          .untilAsserted(() ->
+              assertThat(calls.stream().filter(call -> !call.outcome().isDone()))
+                  .as("calls without an answer")
+                  .isEmpty());
       for (Call call : calls) {
         Throwable failure = call.failure();
         if (call.afterTheEnd()) {
@@ -246,15 +245,14 @@ class SystemEndTest {
     CompletableFuture<Object> outcome = new CompletableFuture<>();
     try {
       call.get()
-          .whenComplete(
-              (done, failure) -> {
-                if (failure == null) {
-                  outcome.complete("done");
-                } else {
-                  outcome.completeExceptionally(
-                      failure.getCause() instanceof EventStoreException known ? known : failure);
-                }
-              });
+          .whenComplete((done, failure) -> {
+            if (failure == null) {
+              outcome.complete("done");
+            } else {
+              outcome.completeExceptionally(
+                  failure.getCause() instanceof EventStoreException known ? known : failure);
+            }
+          });
     } catch (RuntimeException thrown) {
       outcome.completeExceptionally(new AssertionError("thrown by the call itself", thrown));
     }

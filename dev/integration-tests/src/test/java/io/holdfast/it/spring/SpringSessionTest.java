@@ -114,12 +114,11 @@ class SpringSessionTest {
   void isThatOfSpringBoot(CapturedOutput output) {
     application
         .withPropertyValues("spring.cassandra.contact-points=" + CONTACT_POINT)
-        .run(
-            context -> {
-              verifyThatOfSpringBoot(context);
-              assertThat(context.getBean(CqlSession.class).getContext().getProtocolVersion())
-                  .isEqualTo(DefaultProtocolVersion.V5);
-            });
+        .run(context -> {
+          verifyThatOfSpringBoot(context);
+          assertThat(context.getBean(CqlSession.class).getContext().getProtocolVersion())
+              .isEqualTo(DefaultProtocolVersion.V5);
+        });
     assertThat(output).doesNotContain("The application's session");
   }
 
@@ -142,11 +141,10 @@ class SpringSessionTest {
             "pekko.cluster.seed-nodes=pekko://holdfast@127.0.0.1:17355",
             "pekko.cluster.min-nr-of-members=3",
             "datastax-java-driver.advanced.ssl-engine-factory.class=DefaultSslEngineFactory")
-        .run(
-            context -> {
-              get(context.getBean(EventStore.class).ready());
-              assertThat(context.getBean(CqlSession.class)).isSameAs(CASSANDRA.session());
-            });
+        .run(context -> {
+          get(context.getBean(EventStore.class).ready());
+          assertThat(context.getBean(CqlSession.class)).isSameAs(CASSANDRA.session());
+        });
   }
 
   @Test
@@ -207,11 +205,10 @@ class SpringSessionTest {
   void saysWhatToSetIfSpringBootCannotOpenIt() {
     application
         .withPropertyValues("spring.cassandra.contact-points=127.0.0.1:1")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("127.0.0.1:1")
-                    .hasStackTraceContaining("Check spring.cassandra.contact-points"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("127.0.0.1:1")
+                .hasStackTraceContaining("Check spring.cassandra.contact-points"));
   }
 }

@@ -203,14 +203,13 @@ class ChangingStreamsGuideTest {
     assertThat(get(byType.handle("School|1", ART)).events()).hasSize(1);
 
     var byTag =
-        new OnePerRoom(
-            room ->
-                DecisionModel.of(
-                    EventQuery.types(Booked.class).withTags("room:" + room),
-                    Booked.class,
-                    0,
-                    (count, event) -> count + 1,
-                    StatePolicy.immutable()));
+        new OnePerRoom(room ->
+            DecisionModel.of(
+                EventQuery.types(Booked.class).withTags("room:" + room),
+                Booked.class,
+                0,
+                (count, event) -> count + 1,
+                StatePolicy.immutable()));
     assertThat(get(CommandService.of(store, byTag).handle("School|1", wish)).events()).hasSize(1);
   }
 }

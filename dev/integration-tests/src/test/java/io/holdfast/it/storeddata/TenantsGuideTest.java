@@ -219,11 +219,10 @@ class TenantsGuideTest {
                         payload instanceof Placed placed
                             ? Optional.of(placed.customerId())
                             : Optional.empty())
-                .redaction(
-                    (type, payload) ->
-                        payload instanceof Placed placed
-                            ? Optional.of(new Placed(placed.customerId(), ""))
-                            : Optional.empty()));
+                .redaction((type, payload) ->
+                    payload instanceof Placed placed
+                        ? Optional.of(new Placed(placed.customerId(), ""))
+                        : Optional.empty()));
   }
 
   @Test

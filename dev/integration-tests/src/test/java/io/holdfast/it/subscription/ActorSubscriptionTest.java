@@ -419,32 +419,30 @@ class ActorSubscriptionTest {
       List<ActorSystem<Void>> nodes = List.of(two.node(0).system(), two.node(1).system());
       List<JdbcReadModel> models =
           nodes.stream()
-              .map(
-                  node ->
-                      JdbcReadModel.builder(jdbc.getDataSource(), "words")
-                          .instances(4)
-                          .build(
-                              ActorEvents.of(node).streams("Words", TestEvent.class),
-                              (connection, event) -> {
-                                hosts.add(node.address());
-                                insert(connection, event.streamId(), event.payload().text());
-                              })
-                          .start())
+              .map(node ->
+                  JdbcReadModel.builder(jdbc.getDataSource(), "words")
+                      .instances(4)
+                      .build(
+                          ActorEvents.of(node).streams("Words", TestEvent.class),
+                          (connection, event) -> {
+                            hosts.add(node.address());
+                            insert(connection, event.streamId(), event.payload().text());
+                          })
+                      .start())
               .toList();
       List<String> expected = new ArrayList<>();
       // The instances move when the nodes have found each other.
       await()
           .pollInSameThread()
-          .until(
-              () -> {
-                String id = "Words|" + UUID.nameUUIDFromBytes(new byte[expected.size()]);
-                int writer = expected.size() / 2 % 2;
-                long last = Cart.store(nodes.get(writer), id, new TestEvent("a b"));
-                expected.addAll(List.of(id + " a", id + " b"));
-                get(models.get(1 - writer).subscription().awaitHandled(id, last, Patience.LIMIT));
-                assertThat(rows(jdbc)).containsExactlyInAnyOrderElementsOf(expected);
-                return hosts.size() == 2;
-              });
+          .until(() -> {
+            String id = "Words|" + UUID.nameUUIDFromBytes(new byte[expected.size()]);
+            int writer = expected.size() / 2 % 2;
+            long last = Cart.store(nodes.get(writer), id, new TestEvent("a b"));
+            expected.addAll(List.of(id + " a", id + " b"));
+            get(models.get(1 - writer).subscription().awaitHandled(id, last, Patience.LIMIT));
+            assertThat(rows(jdbc)).containsExactlyInAnyOrderElementsOf(expected);
+            return hosts.size() == 2;
+          });
     }
   }
 

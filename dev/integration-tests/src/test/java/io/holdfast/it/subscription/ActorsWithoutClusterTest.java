@@ -73,43 +73,40 @@ class ActorsWithoutClusterTest {
   @Test
   void aSearchFindsTheEventsOfActorsAndListsUnreadableOnes() {
     Cart.UNKNOWN_ITEMS.add("relic");
-    run(
-        (system, subscription) -> {
-          EventSearch search = EventSearch.between(Instant.now().minusMillis(1), Instant.MAX);
-          Cart.store(system, "Cart|1", new ItemAdded("relic"), new CheckedOut());
-          for (EventSearch one : List.of(search, search.inAllStreams())) {
-            EventSearch.Page page = get(one.readPage(ActorEvents.of(system, "shop").store()));
-            assertThat(page.events())
-                .<Object>extracting(event -> event.payload())
-                .containsExactly(new CheckedOut());
-            assertThat(page.unreadable()).hasSize(1);
-          }
-        });
+    run((system, subscription) -> {
+      EventSearch search = EventSearch.between(Instant.now().minusMillis(1), Instant.MAX);
+      Cart.store(system, "Cart|1", new ItemAdded("relic"), new CheckedOut());
+      for (EventSearch one : List.of(search, search.inAllStreams())) {
+        EventSearch.Page page = get(one.readPage(ActorEvents.of(system, "shop").store()));
+        assertThat(page.events())
+            .<Object>extracting(event -> event.payload())
+            .containsExactly(new CheckedOut());
+        assertThat(page.unreadable()).hasSize(1);
+      }
+    });
   }
 
   @Test
   void parksAnUnreadableEventAndReplaysItAfterItsDeletionAndARestart() {
     Cart.UNKNOWN_ITEMS.add("rarity");
-    run(
-        (system, subscription) -> {
-          Cart.store(system, "Cart|1", new ItemAdded("rarity"), new CheckedOut());
-          Cart.store(system, "Cart|2", new ItemAdded("a"));
-          get(subscription.awaitHandled("Cart|2", 1, Patience.LIMIT));
-          await().until(() -> get(subscription.parked()).size() == 2);
-          List<ParkedEvent> parked = get(subscription.parked());
-          assertThat(parked.get(0).error()).contains("unknown item rarity");
-          get(new Cleanup(system.classicSystem(), "shop").deleteEventsTo("Cart|1", 2));
-        });
+    run((system, subscription) -> {
+      Cart.store(system, "Cart|1", new ItemAdded("rarity"), new CheckedOut());
+      Cart.store(system, "Cart|2", new ItemAdded("a"));
+      get(subscription.awaitHandled("Cart|2", 1, Patience.LIMIT));
+      await().until(() -> get(subscription.parked()).size() == 2);
+      List<ParkedEvent> parked = get(subscription.parked());
+      assertThat(parked.get(0).error()).contains("unknown item rarity");
+      get(new Cleanup(system.classicSystem(), "shop").deleteEventsTo("Cart|1", 2));
+    });
     assertThat(handled).containsExactly(new ItemAdded("a"));
 
-    run(
-        (system, subscription) -> {
-          get(subscription.awaitCaughtUp(Patience.LIMIT));
-          Cart.UNKNOWN_ITEMS.remove("rarity");
-          assertThat(get(subscription.replayParked())).isEqualTo(new ReplayedEvents(2, 0, 0));
-          Cart.store(system, "Cart|2", new ItemAdded("b"));
-          get(subscription.awaitHandled("Cart|2", 2, Patience.LIMIT));
-        });
+    run((system, subscription) -> {
+      get(subscription.awaitCaughtUp(Patience.LIMIT));
+      Cart.UNKNOWN_ITEMS.remove("rarity");
+      assertThat(get(subscription.replayParked())).isEqualTo(new ReplayedEvents(2, 0, 0));
+      Cart.store(system, "Cart|2", new ItemAdded("b"));
+      get(subscription.awaitHandled("Cart|2", 2, Patience.LIMIT));
+    });
     assertThat(handled.stream().distinct())
         .containsExactly(
             new ItemAdded("a"), new ItemAdded("rarity"), new CheckedOut(), new ItemAdded("b"));

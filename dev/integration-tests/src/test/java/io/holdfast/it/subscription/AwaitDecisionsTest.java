@@ -107,11 +107,10 @@ class AwaitDecisionsTest {
             pages.stream("1")
                 .and(pages.stream("2"), Integer::sum)
                 .and(pages.stream("only read"), Integer::sum)
-                .command(
-                    count ->
-                        List.of(
-                            pages.events("1", List.of(new Noted("c"))),
-                            pages.events("2", List.of(new Noted("d")))))
+                .command(count ->
+                    List.of(
+                        pages.events("1", List.of(new Noted("c"))),
+                        pages.events("2", List.of(new Noted("d")))))
                 .commit());
     assertParkedIn("Page|2", subscription.awaitHandled(all, Patience.LIMIT));
     assertThat(handled).containsOnly("a", "b", "c");

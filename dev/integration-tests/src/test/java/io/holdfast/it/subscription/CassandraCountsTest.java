@@ -50,7 +50,8 @@ class CassandraCountsTest {
       """
       CREATE TABLE shop.order_counts (
         instance INT, feed_offset TEXT STATIC, stream TEXT, handled FROZEN<SET<TEXT>>, events INT,
-        PRIMARY KEY (instance, stream))""";
+        PRIMARY KEY (instance, stream))\
+      """;
 
   static class CassandraCounts implements TransactionalFeedHandler {
     /**
@@ -96,15 +97,15 @@ class CassandraCountsTest {
               read(
                   """
                   SELECT stream, handled, events FROM shop.order_counts
-                  WHERE instance = 0 AND stream IN ?""",
+                  WHERE instance = 0 AND stream IN ?\
+                  """,
                   streams))
           .thenCompose(rows -> session.executeAsync(changes(batch, rows.currentPage())))
-          .thenAccept(
-              changes -> {
-                if (!changes.wasApplied()) {
-                  throw new IllegalStateException("another instance has stored an offset");
-                }
-              });
+          .thenAccept(changes -> {
+            if (!changes.wasApplied()) {
+              throw new IllegalStateException("another instance has stored an offset");
+            }
+          });
     }
 
     /** Sees all transactions that have been committed. */
@@ -128,28 +129,28 @@ class CassandraCountsTest {
             .add(order.version() + "." + order.part());
       }
       BatchStatementBuilder changes = BatchStatement.builder(BatchType.LOGGED);
-      counts.forEach(
-          (stream, count) ->
+      counts.forEach((stream, count) ->
+          changes.addStatement(
+              SimpleStatement.newInstance(
+                  """
+                  UPDATE shop.order_counts SET handled = ?, events = ?
+                  WHERE instance = 0 AND stream = ? IF events = ?\
+                  """,
+                  count.handled(),
+                  count.handled().size(),
+                  stream,
+                  count.stored().orElse(null))));
+      batch
+          .offset()
+          .ifPresent(offset ->
               changes.addStatement(
                   SimpleStatement.newInstance(
                       """
-                      UPDATE shop.order_counts SET handled = ?, events = ?
-                      WHERE instance = 0 AND stream = ? IF events = ?""",
-                      count.handled(),
-                      count.handled().size(),
-                      stream,
-                      count.stored().orElse(null))));
-      batch
-          .offset()
-          .ifPresent(
-              offset ->
-                  changes.addStatement(
-                      SimpleStatement.newInstance(
-                          """
-                          UPDATE shop.order_counts SET feed_offset = ?
-                          WHERE instance = 0 IF feed_offset = ?""",
-                          offset.after(),
-                          offset.before().orElse(null))));
+                      UPDATE shop.order_counts SET feed_offset = ?
+                      WHERE instance = 0 IF feed_offset = ?\
+                      """,
+                      offset.after(),
+                      offset.before().orElse(null))));
       return changes.build();
     }
   }

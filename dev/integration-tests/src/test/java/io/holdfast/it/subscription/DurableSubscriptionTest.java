@@ -363,10 +363,8 @@ class DurableSubscriptionTest
                   store,
                   event -> {
                     begun.complete(null);
-                    return stopping.thenCompose(
-                        late ->
-                            store.append(
-                                AppendEventInput.of("mail-1", NewEvent.of(new Counted(1)))));
+                    return stopping.thenCompose(late ->
+                        store.append(AppendEventInput.of("mail-1", NewEvent.of(new Counted(1)))));
                   });
       get(subscription.rescale(2));
       append(store, "count-1", 1);
@@ -397,12 +395,11 @@ class DurableSubscriptionTest
     List<ParkedEvent> parked = get(subscription.parked());
     assertThat(parked).extracting(ParkedEvent::version).containsExactly(2L, 4L);
     assertThat(parked)
-        .allSatisfy(
-            event -> {
-              assertThat(event.streamId()).isEqualTo(stream);
-              assertThat(event.attempts()).isEqualTo(3);
-              assertThat(event.error()).contains("no taste for " + stream);
-            });
+        .allSatisfy(event -> {
+          assertThat(event.streamId()).isEqualTo(stream);
+          assertThat(event.attempts()).isEqualTo(3);
+          assertThat(event.error()).contains("no taste for " + stream);
+        });
     assertThat(instances(subscription).get(0).parkedEvents()).hasValue(2);
 
     handled.accept(Handled.name(stream, 2));

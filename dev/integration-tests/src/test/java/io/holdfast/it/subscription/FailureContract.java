@@ -90,10 +90,9 @@ interface FailureContract extends ParkedContract {
     await().until(() -> highest(meters, "lag", "subscription", name) > 0);
     assertThat(highest(meters, "failures", "subscription", name)).isGreaterThan(5);
     await()
-        .until(
-            () ->
-                nodes.stream()
-                    .anyMatch(node -> node.recentProblems().containsKey("subscription-failing")));
+        .until(() ->
+            nodes.stream()
+                .anyMatch(node -> node.recentProblems().containsKey("subscription-failing")));
 
     broker.accept(stream + "@1");
     get(subscription.awaitHandled(stream, 2, Patience.LIMIT));
@@ -159,10 +158,9 @@ interface FailureContract extends ParkedContract {
     DurableSubscription subscription =
         run(named(name, FailurePolicy.parkStream(2)), event -> handled.update(event.event()));
     await()
-        .until(
-            () ->
-                first(subscription).error().orElse("").contains("parkStream(2)")
-                    || !handled.all().isEmpty());
+        .until(() ->
+            first(subscription).error().orElse("").contains("parkStream(2)")
+                || !handled.all().isEmpty());
     List<ParkedEvent> parked = get(subscription.parked());
     assertThat(parked).extracting(ParkedEvent::version).containsExactly(1L, 2L);
 

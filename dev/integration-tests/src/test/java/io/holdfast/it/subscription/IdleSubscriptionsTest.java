@@ -35,11 +35,10 @@ class IdleSubscriptionsTest {
   }
 
   private static long writes(boolean isConditional) {
-    return count(
-        query ->
-            query.startsWith("UPDATE")
-                && query.contains(".subscription_instances ")
-                && query.contains(" IF ") == isConditional);
+    return count(query ->
+        query.startsWith("UPDATE")
+            && query.contains(".subscription_instances ")
+            && query.contains(" IF ") == isConditional);
   }
 
   /** Lets five heartbeat intervals pass. The node reads 20 definitions with one request. */
@@ -55,22 +54,20 @@ class IdleSubscriptionsTest {
       TestCluster.Node node = cluster.node(0);
       List<DurableSubscription> all =
           IntStream.range(0, 10)
-              .mapToObj(
-                  i ->
-                      get(
-                          DurableSubscription.named("idle-" + i)
-                              .instances(4)
-                              .start(node.store(), CompletableFuture::completedFuture)
-                              .started()))
+              .mapToObj(i ->
+                  get(
+                      DurableSubscription.named("idle-" + i)
+                          .instances(4)
+                          .start(node.store(), CompletableFuture::completedFuture)
+                          .started()))
               .toList();
       get(all.get(0).pause());
 
       await("no conditional writes")
-          .until(
-              () -> {
-                observe();
-                return writes(true) == 0;
-              });
+          .until(() -> {
+            observe();
+            return writes(true) == 0;
+          });
       long began = System.nanoTime();
       observe();
       long beats = writes(false);
@@ -82,10 +79,9 @@ class IdleSubscriptionsTest {
       for (DurableSubscription subscription : all) {
         State expected = subscription.equals(all.get(0)) ? State.PAUSED : State.RUNNING;
         await()
-            .until(
-                () ->
-                    get(subscription.status()).instances().stream()
-                        .allMatch(instance -> instance.state() == expected));
+            .until(() ->
+                get(subscription.status()).instances().stream()
+                    .allMatch(instance -> instance.state() == expected));
       }
       assertThat(writes(true)).isZero();
     }

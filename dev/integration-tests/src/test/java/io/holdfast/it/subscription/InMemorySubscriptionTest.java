@@ -349,11 +349,10 @@ class InMemorySubscriptionTest
     assertThat(sent.once()).containsExactlyInAnyOrder("Order|2@1", "Order|1@2");
     assertThat(get(mail.parked()))
         .singleElement()
-        .satisfies(
-            parked -> {
-              assertThat(parked.attempts()).isEqualTo(1);
-              assertThat(parked.error()).isEqualTo(new ParkEventException("no address").toString());
-            });
+        .satisfies(parked -> {
+          assertThat(parked.attempts()).isEqualTo(1);
+          assertThat(parked.error()).isEqualTo(new ParkEventException("no address").toString());
+        });
   }
 
   /** A subscription continues when an event that cannot be read is deleted. */
@@ -443,10 +442,9 @@ class InMemorySubscriptionTest
       get(subscription.awaitHandled("Order|17", 1, Patience.LIMIT));
       assertThat(handled.all()).hasSize(2);
       await()
-          .until(
-              () ->
-                  get(subscription.status()).instances().stream()
-                      .allMatch(instance -> instance.state() == State.RUNNING));
+          .until(() ->
+              get(subscription.status()).instances().stream()
+                  .allMatch(instance -> instance.state() == State.RUNNING));
       assertThat(
               failure(
                   subscription.reset(FeedOffset.parse("0123456789abcdef:2:1.2")),

@@ -193,10 +193,9 @@ class OneCallAtATimeTest {
 
     pay();
     await()
-        .until(
-            () ->
-                !overlapping.isEmpty()
-                    || get(subscription.status()).instances().get(0).state() == State.RETRYING);
+        .until(() ->
+            !overlapping.isEmpty()
+                || get(subscription.status()).instances().get(0).state() == State.RETRYING);
 
     assertEndsWithoutOverlap(subscription, "order@1", "order@2");
     assertThat(get(replayed).handled()).isEqualTo(1);

@@ -51,13 +51,11 @@ interface ParkedContract {
             .from(from)
             .instances(instances)
             .onFailure(FailurePolicy.parkEvent());
-    return startEverywhere(
-        (system, store) ->
-            inTransactions
-                ? builder.startInTransactions(store, 1, ledger)
-                : builder.start(
-                    store,
-                    event -> ledger.handle(new FeedBatch(List.of(event), Optional.empty()))));
+    return startEverywhere((system, store) ->
+        inTransactions
+            ? builder.startInTransactions(store, 1, ledger)
+            : builder.start(
+                store, event -> ledger.handle(new FeedBatch(List.of(event), Optional.empty()))));
   }
 
   default void pay(String stream, int count) {
@@ -74,10 +72,9 @@ interface ParkedContract {
   static void pauseFully(DurableSubscription subscription) {
     get(subscription.pause());
     await()
-        .until(
-            () ->
-                get(subscription.status()).instances().stream()
-                    .allMatch(instance -> instance.state() == State.PAUSED));
+        .until(() ->
+            get(subscription.status()).instances().stream()
+                .allMatch(instance -> instance.state() == State.PAUSED));
   }
 
   /** Handles events 1 and 3 of a stream, and parks event 2. */

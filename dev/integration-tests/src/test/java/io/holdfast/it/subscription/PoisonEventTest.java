@@ -140,15 +140,14 @@ class PoisonEventTest {
 
     get(subscription.awaitHandled("good", 1, Patience.LIMIT));
     await()
-        .until(
-            () ->
-                get(subscription.status())
-                    .instances()
-                    .get(0)
-                    .error()
-                    .filter(error -> error.contains("event 1 of stream 'bad'"))
-                    .filter(error -> error.contains("no taste"))
-                    .isPresent());
+        .until(() ->
+            get(subscription.status())
+                .instances()
+                .get(0)
+                .error()
+                .filter(error -> error.contains("event 1 of stream 'bad'"))
+                .filter(error -> error.contains("no taste"))
+                .isPresent());
     assertThat(get(subscription.parked())).isEmpty();
     assertThat(get(subscription.status()).instances().get(0).parkedEvents()).hasValue(0);
 
@@ -232,12 +231,11 @@ class PoisonEventTest {
                   public CompletionStage<?> handle(FeedBatch batch) {
                     return ledger
                         .handle(batch)
-                        .thenRun(
-                            () -> {
-                              if (!batch.events().isEmpty() && losesAnswer.getAndSet(false)) {
-                                throw new IllegalStateException("the connection is lost");
-                              }
-                            });
+                        .thenRun(() -> {
+                          if (!batch.events().isEmpty() && losesAnswer.getAndSet(false)) {
+                            throw new IllegalStateException("the connection is lost");
+                          }
+                        });
                   }
                 });
     get(subscription.awaitCaughtUp(Patience.LIMIT));

@@ -43,25 +43,24 @@ interface ProgressContract extends ParkedContract {
     Ledger ledger = new Ledger();
     SqlEffects sql = SqlEffects.create();
     List<DurableSubscription> nodes =
-        startEverywhere(
-            (system, store) ->
-                switch (kind) {
-                  case OF_THE_SUBSCRIPTION ->
-                      builder.start(store, event -> ledger.events.update(event.event()));
-                  case OF_THE_HANDLER -> builder.startInTransactions(store, 10, ledger);
-                  case SQL ->
-                      JdbcReadModel.builder(sql.database(), name)
-                          .filter(filter)
-                          .onFailure(policy)
-                          .build(
-                              store,
-                              (connection, event) -> {
-                                ledger.events.check(event);
-                                SqlEffects.add(connection, event);
-                              })
-                          .start()
-                          .subscription();
-                });
+        startEverywhere((system, store) ->
+            switch (kind) {
+              case OF_THE_SUBSCRIPTION ->
+                  builder.start(store, event -> ledger.events.update(event.event()));
+              case OF_THE_HANDLER -> builder.startInTransactions(store, 10, ledger);
+              case SQL ->
+                  JdbcReadModel.builder(sql.database(), name)
+                      .filter(filter)
+                      .onFailure(policy)
+                      .build(
+                          store,
+                          (connection, event) -> {
+                            ledger.events.check(event);
+                            SqlEffects.add(connection, event);
+                          })
+                      .start()
+                      .subscription();
+            });
     return new Subject(
         nodes.get(0), ledger.events, kind == Store.SQL ? sql::all : ledger.events::all);
   }

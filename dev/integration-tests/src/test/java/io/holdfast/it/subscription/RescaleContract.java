@@ -131,10 +131,9 @@ interface RescaleContract extends ParkedContract {
     get(begun);
     CompletionStage<Void> rescaled = subscription.rescale(4);
     await()
-        .until(
-            () ->
-                get(subscription.status()).instances().stream()
-                    .anyMatch(instance -> instance.state() == State.STOPPED));
+        .until(() ->
+            get(subscription.status()).instances().stream()
+                .anyMatch(instance -> instance.state() == State.STOPPED));
 
     assertThat(failure(subscription.rescale(8), RejectedException.class))
         .hasMessageContaining("from 2 to 4");

@@ -55,34 +55,30 @@ class SpreadInstancesTest {
                 + POLL_INTERVAL.toMillis())) {
       DurableSubscription spread = startOnBothNodes(cluster);
       await("rows that are stored by lane")
-          .until(
-              () -> {
-                IntStream.range(0, 20)
-                    .forEach(
-                        i ->
-                            get(
-                                cluster
-                                    .store(0)
-                                    .append(AppendEventInput.of("s-" + i * 37, "Noted", "text"))));
-                return CASSANDRA
-                    .session()
-                    .execute("SELECT lane_header FROM " + keyspace + ".commit_log")
-                    .all()
-                    .stream()
-                    .anyMatch(row -> !row.isNull(0));
-              });
+          .until(() -> {
+            IntStream.range(0, 20)
+                .forEach(i ->
+                    get(
+                        cluster
+                            .store(0)
+                            .append(AppendEventInput.of("s-" + i * 37, "Noted", "text"))));
+            return CASSANDRA
+                .session()
+                .execute("SELECT lane_header FROM " + keyspace + ".commit_log")
+                .all()
+                .stream()
+                .anyMatch(row -> !row.isNull(0));
+          });
       get(spread.awaitCaughtUp(Patience.LIMIT));
       CassandraStorage storage = new CassandraStorage(cluster.node(0).system());
       await("idle logs")
-          .until(
-              () ->
-                  get(storage.readWriters(1)).stream()
-                      .allMatch(writer -> writer.isIdleAt(get(storage.readLogEnd(writer.id())))));
+          .until(() ->
+              get(storage.readWriters(1)).stream()
+                  .allMatch(writer -> writer.isIdleAt(get(storage.readLogEnd(writer.id())))));
       await("stored offsets")
-          .until(
-              () ->
-                  get(spread.status()).instances().stream()
-                      .allMatch(instance -> instance.lag().events() == 0));
+          .until(() ->
+              get(spread.status()).instances().stream()
+                  .allMatch(instance -> instance.lag().events() == 0));
 
       QueryLog.QUERIES.clear();
       await().until(() -> reads("writers") >= 40);
@@ -105,10 +101,9 @@ class SpreadInstancesTest {
   private static DurableSubscription startOnBothNodes(TestCluster cluster) {
     DurableSubscription first = start(cluster.node(0), ConcurrentHashMap.newKeySet());
     await()
-        .until(
-            () ->
-                get(first.status()).instances().stream()
-                    .allMatch(instance -> instance.state() == InstanceStatus.State.RUNNING));
+        .until(() ->
+            get(first.status()).instances().stream()
+                .allMatch(instance -> instance.state() == InstanceStatus.State.RUNNING));
     Persistence persistence = Persistence.get(cluster.node(0).system().classicSystem());
     Map<Integer, String> streamOfInstance = new HashMap<>();
     for (int i = 0; streamOfInstance.size() < INSTANCES; i++) {
@@ -121,18 +116,13 @@ class SpreadInstancesTest {
     start(cluster.node(1), moved);
     await("stable placement")
         .pollInterval(POLL_INTERVAL)
-        .until(
-            () -> {
-              streamOfInstance
-                  .values()
-                  .forEach(
-                      stream ->
-                          get(
-                              cluster
-                                  .store(0)
-                                  .append(AppendEventInput.of(stream, "Noted", "text"))));
-              return moved.size() == INSTANCES / 2;
-            });
+        .until(() -> {
+          streamOfInstance
+              .values()
+              .forEach(stream ->
+                  get(cluster.store(0).append(AppendEventInput.of(stream, "Noted", "text"))));
+          return moved.size() == INSTANCES / 2;
+        });
     return first;
   }
 

@@ -79,12 +79,11 @@ class SpringActorsTest {
             "datastax-java-driver.basic.load-balancing-policy.local-datacenter="
                 + CASSANDRA.localDatacenter())
         .withBean(Carts.class)
-        .run(
-            context -> {
-              long last = Cart.store(context.getBean(ActorSystem.class), "Cart|1", "a", "b");
-              DurableSubscriptions subscriptions = context.getBean(DurableSubscriptions.class);
-              get(subscriptions.get("carts").awaitHandled("Cart|1", last, Patience.LIMIT));
-              assertThat(context.getBean(Carts.class).items).containsExactly("a", "b");
-            });
+        .run(context -> {
+          long last = Cart.store(context.getBean(ActorSystem.class), "Cart|1", "a", "b");
+          DurableSubscriptions subscriptions = context.getBean(DurableSubscriptions.class);
+          get(subscriptions.get("carts").awaitHandled("Cart|1", last, Patience.LIMIT));
+          assertThat(context.getBean(Carts.class).items).containsExactly("a", "b");
+        });
   }
 }

@@ -102,13 +102,12 @@ class SubscriptionLifeTest {
 
   private static List<Row> rowsOf(String subscription) {
     return Stream.of("subscriptions", "subscription_instances", "parked_events")
-        .flatMap(
-            table ->
-                CASSANDRA
-                    .session()
-                    .execute("SELECT * FROM %s.%s".formatted(keyspace, table))
-                    .all()
-                    .stream())
+        .flatMap(table ->
+            CASSANDRA
+                .session()
+                .execute("SELECT * FROM %s.%s".formatted(keyspace, table))
+                .all()
+                .stream())
         .filter(row -> subscription.equals(row.getString("name")))
         .toList();
   }

@@ -43,14 +43,13 @@ record Accounts(List<String> ids) {
     boolean exact = random.nextBoolean();
     return store
         .getStreamVersion(ids.get(from))
-        .thenCompose(
-            version ->
-                store.tryAppendAll(
-                    AppendToStreams.of(
-                        posting(ids.get(from), -amount)
-                            .withExpectedVersion(
-                                exact ? ExpectedVersion.exactly(version) : ExpectedVersion.any()),
-                        posting(ids.get(to), amount))));
+        .thenCompose(version ->
+            store.tryAppendAll(
+                AppendToStreams.of(
+                    posting(ids.get(from), -amount)
+                        .withExpectedVersion(
+                            exact ? ExpectedVersion.exactly(version) : ExpectedVersion.any()),
+                    posting(ids.get(to), amount))));
   }
 
   /**
@@ -69,22 +68,20 @@ record Accounts(List<String> ids) {
                 return all;
               });
     }
-    return reads.thenCompose(
-        all -> {
-          AppendToStreams checks = AppendToStreams.of();
-          for (Map.Entry<String, ReadStreamResult> read : all.entrySet()) {
-            checks =
-                checks.checking(
-                    read.getKey(), ExpectedVersion.exactly(read.getValue().currentVersion()));
-          }
-          return store
-              .tryAppendAll(checks)
-              .thenApply(
-                  outcome ->
-                      outcome instanceof AppendAllOutcome.Stored
-                          ? Optional.of(all.values().stream().mapToLong(Accounts::balance).sum())
-                          : Optional.empty());
-        });
+    return reads.thenCompose(all -> {
+      AppendToStreams checks = AppendToStreams.of();
+      for (Map.Entry<String, ReadStreamResult> read : all.entrySet()) {
+        checks =
+            checks.checking(
+                read.getKey(), ExpectedVersion.exactly(read.getValue().currentVersion()));
+      }
+      return store
+          .tryAppendAll(checks)
+          .thenApply(outcome ->
+              outcome instanceof AppendAllOutcome.Stored
+                  ? Optional.of(all.values().stream().mapToLong(Accounts::balance).sum())
+                  : Optional.empty());
+    });
   }
 
   private static long balance(ReadStreamResult read) {

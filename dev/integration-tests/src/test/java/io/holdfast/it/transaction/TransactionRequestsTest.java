@@ -150,9 +150,8 @@ class TransactionRequestsTest {
                 .and(service.command(streams.get(1), new Sold()))
                 .commit();
         await()
-            .until(
-                () ->
-                    gate.heldAnswers() > 0 && REQUESTS.stream().anyMatch(write.of(streams.get(1))));
+            .until(() ->
+                gate.heldAnswers() > 0 && REQUESTS.stream().anyMatch(write.of(streams.get(1))));
         assertThat(REQUESTS).noneMatch(DECISION);
         gate.releaseAnswers();
         get(both);
@@ -191,19 +190,16 @@ class TransactionRequestsTest {
                     .and(sell("item").withSharedCommit())
                     .withId(order)
                     .commit()
-                    .handle(
-                        (decided, failure) ->
-                            failure == null ? "sold" : failure.getClass().getSimpleName()));
+                    .handle((decided, failure) ->
+                        failure == null ? "sold" : failure.getClass().getSimpleName()));
     await().until(() -> gate.heldAnswers() > 0);
     gate.releaseAnswers();
 
     Map<String, String> outcomes = get(pending);
     assertThat(outcomes).containsEntry("buyer-7", "StreamClosedException");
     assertThat(outcomes.values()).filteredOn("CommandRefusedException"::equals).hasSize(9);
-    outcomes.forEach(
-        (order, outcome) ->
-            assertThat(get(store.getStreamVersion(order)))
-                .isEqualTo(outcome.equals("sold") ? 1 : 0));
+    outcomes.forEach((order, outcome) ->
+        assertThat(get(store.getStreamVersion(order))).isEqualTo(outcome.equals("sold") ? 1 : 0));
     assertThat(get(store.getStreamVersion("item"))).isEqualTo(STOCK);
     assertThat(REQUESTS).filteredOn(DECISION).hasSizeLessThan(12);
   }
@@ -302,14 +298,12 @@ class TransactionRequestsTest {
             .on("Order", Sold.class, (step, it) -> step.send("target", it));
     List<Workflows> nodes =
         Stream.of(0, 1)
-            .map(
-                node ->
-                    Workflows.builder(cluster.store(node))
-                        .service(
-                            Sold.class,
-                            CommandService.of(cluster.store(node), new Item(), Sold.class))
-                        .run(manager)
-                        .start())
+            .map(node ->
+                Workflows.builder(cluster.store(node))
+                    .service(
+                        Sold.class, CommandService.of(cluster.store(node), new Item(), Sold.class))
+                    .run(manager)
+                    .start())
             .toList();
     try {
       // Only the node that fires the deadlines becomes idle.

@@ -74,16 +74,15 @@ class TransfersTest {
     }
     return ACCOUNTS
         .transfer(store, random)
-        .thenCompose(
-            outcome -> {
-              if (outcome.failure().isPresent()) {
-                assertThat(outcome.streamFailures())
-                    .allSatisfy(one -> assertThat(one).isInstanceOf(ConcurrencyException.class));
-              } else {
-                done.incrementAndGet();
-              }
-              return transfer(store, random, left - 1, done);
-            });
+        .thenCompose(outcome -> {
+          if (outcome.failure().isPresent()) {
+            assertThat(outcome.streamFailures())
+                .allSatisfy(one -> assertThat(one).isInstanceOf(ConcurrencyException.class));
+          } else {
+            done.incrementAndGet();
+          }
+          return transfer(store, random, left - 1, done);
+        });
   }
 
   @Test

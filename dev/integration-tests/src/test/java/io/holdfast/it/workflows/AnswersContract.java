@@ -38,9 +38,8 @@ abstract class AnswersContract extends DecisionsContract {
     lock(name + "poor", true);
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        step.send(name + rang.who(), new Visit("debit")).endWhenAnswered())
+            onRing((step, rang) ->
+                    step.send(name + rang.who(), new Visit("debit")).endWhenAnswered())
                 .onAccepted(
                     Visit.class,
                     (step, visit) ->
@@ -61,21 +60,17 @@ abstract class AnswersContract extends DecisionsContract {
   void aRefusalAfterTheEndIsLoggedCountedAndStored() {
     lock(name + "poor", true);
     ProcessManager<Void, Void> manager =
-        onRing(
-                (step, rang) ->
-                    step.send(name + "poor", new Visit("debit"))
-                        .send(name, new Visit("credit"))
-                        .end())
+        onRing((step, rang) ->
+                step.send(name + "poor", new Visit("debit")).send(name, new Visit("credit")).end())
             .onRefused(Visit.class, (step, refusal) -> step.send(name, new Visit("sorry")));
     Workflows workflows = run(manager);
     MeterRegistry meters = new SimpleMeterRegistry();
     WorkflowMetrics.of(workflows).bindTo(meters);
     List<String> warnings =
-        warningsDuring(
-            () -> {
-              ring("1", "a");
-              idle(workflows);
-            });
+        warningsDuring(() -> {
+          ring("1", "a");
+          idle(workflows);
+        });
 
     assertThat(warnings).anyMatch(line -> line.contains("endWhenAnswered"));
     assertThat(Doors.visitors(store, name)).containsExactly("credit");
@@ -139,11 +134,10 @@ abstract class AnswersContract extends DecisionsContract {
         };
     Workflows workflows =
         run(
-            onRing(
-                (step, rang) ->
-                    step.sendAfter(TIMEOUT, name, new Visit("c"))
-                        .send(name, new Visit("a"))
-                        .send(name, new Visit("b"))));
+            onRing((step, rang) ->
+                step.sendAfter(TIMEOUT, name, new Visit("c"))
+                    .send(name, new Visit("a"))
+                    .send(name, new Visit("b"))));
     ring("1", "a");
     assertThat(visitorsAfter(workflows, Duration.ofHours(1))).isEmpty();
 

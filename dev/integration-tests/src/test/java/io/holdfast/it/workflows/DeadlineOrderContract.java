@@ -53,10 +53,8 @@ abstract class DeadlineOrderContract extends WorkflowsFixture {
     DurableSubscription subscription = workflows.subscription(name);
     get(subscription.pause());
     await()
-        .until(
-            () ->
-                get(subscription.status()).instances().get(0).state()
-                    == InstanceStatus.State.PAUSED);
+        .until(() ->
+            get(subscription.status()).instances().get(0).state() == InstanceStatus.State.PAUSED);
   }
 
   @Test
@@ -68,10 +66,9 @@ abstract class DeadlineOrderContract extends WorkflowsFixture {
     pay("paid");
     clock.advance(TIMEOUT.plusSeconds(12));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(workflows.status(name).waitsFor().orElse(""))
-                    .containsIgnoringCase("paused"));
+        .untilAsserted(() ->
+            assertThat(workflows.status(name).waitsFor().orElse(""))
+                .containsIgnoringCase("paused"));
     assertThat(workflows.deadlines(name).overdue()).isEqualTo(2);
 
     get(workflows.subscription(name).resume());
@@ -84,12 +81,11 @@ abstract class DeadlineOrderContract extends WorkflowsFixture {
     AtomicBoolean isFixed = new AtomicBoolean();
     Workflows workflows =
         run(
-            orders(
-                order -> {
-                  if (order.equals("parked") && !isFixed.get()) {
-                    throw new IllegalArgumentException("a bug");
-                  }
-                }));
+            orders(order -> {
+              if (order.equals("parked") && !isFixed.get()) {
+                throw new IllegalArgumentException("a bug");
+              }
+            }));
     List.of("parked", "behind", "unpaid").forEach(order -> ring(order, order));
     idle(workflows);
     List.of("parked", "behind").forEach(this::pay);
@@ -112,12 +108,11 @@ abstract class DeadlineOrderContract extends WorkflowsFixture {
     AtomicBoolean isFixed = new AtomicBoolean();
     Workflows workflows =
         run(
-            orders(
-                order -> {
-                  if (!isFixed.get()) {
-                    throw new IllegalStateException("a bug");
-                  }
-                }));
+            orders(order -> {
+              if (!isFixed.get()) {
+                throw new IllegalStateException("a bug");
+              }
+            }));
     List.of("retried", "unpaid").forEach(order -> ring(order, order));
     idle(workflows);
     pay("retried");
@@ -153,19 +148,17 @@ abstract class DeadlineOrderContract extends WorkflowsFixture {
     AtomicBoolean isHeld = new AtomicBoolean();
     String slow = name + "slow";
     EventStore view =
-        watched(
-            (arguments, real) ->
-                arguments.get(0).equals("Door|" + slow) && !isHeld.getAndSet(true)
-                    ? gate.thenCompose(open -> real.get())
-                    : real.get());
+        watched((arguments, real) ->
+            arguments.get(0).equals("Door|" + slow) && !isHeld.getAndSet(true)
+                ? gate.thenCompose(open -> real.get())
+                : real.get());
     ProcessManager<?, ?> manager =
-        onRing(
-                (step, rang) ->
-                    rang.who().equals("busy")
-                        ? step.send(slow, new Visit("1"))
-                            .send(slow, new Visit("2"))
-                            .sendAfter(Duration.ZERO, slow, new Visit("timed"))
-                        : step.schedule(Duration.ofSeconds(1), new Wake()))
+        onRing((step, rang) ->
+                rang.who().equals("busy")
+                    ? step.send(slow, new Visit("1"))
+                        .send(slow, new Visit("2"))
+                        .sendAfter(Duration.ZERO, slow, new Visit("timed"))
+                    : step.schedule(Duration.ofSeconds(1), new Wake()))
             .onDeadline(Wake.class, (step, wake) -> step.send(name, new Visit("other")));
     Workflows workflows = start(builder(view).run(manager));
     try {
@@ -186,9 +179,8 @@ abstract class DeadlineOrderContract extends WorkflowsFixture {
   void anOverdueDeadlineLetsAChainOfCommandsFinish() {
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        step.send(name, new Visit("")).schedule(Duration.ZERO, new Wake()))
+            onRing((step, rang) ->
+                    step.send(name, new Visit("")).schedule(Duration.ZERO, new Wake()))
                 .onAccepted(
                     Visit.class,
                     (step, visit) ->

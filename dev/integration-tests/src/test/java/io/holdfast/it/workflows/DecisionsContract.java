@@ -53,10 +53,9 @@ abstract class DecisionsContract extends DeadlineOrderContract {
   void theRefusalOfATimedCommandIsFinal() {
     clock.set(clock.instant().truncatedTo(ChronoUnit.MINUTES).plusSeconds(60));
     ProcessManager<?, ?> manager =
-        onRing(
-            (step, rang) ->
-                step.sendAfter(Duration.ofSeconds(1), name, new Visit("refused"))
-                    .sendAfter(Duration.ofSeconds(30), name, new Visit("later")));
+        onRing((step, rang) ->
+            step.sendAfter(Duration.ofSeconds(1), name, new Visit("refused"))
+                .sendAfter(Duration.ofSeconds(30), name, new Visit("later")));
     lock(name, true);
     Workflows first = run(manager);
     ring("1", "a");
@@ -124,9 +123,8 @@ abstract class DecisionsContract extends DeadlineOrderContract {
         };
     Workflows workflows =
         run(
-            onRing(
-                (step, rang) ->
-                    step.send(name, new Visit("discarded")).send(name, new Visit("next"))));
+            onRing((step, rang) ->
+                step.send(name, new Visit("discarded")).send(name, new Visit("next"))));
     ring("1", "a");
     assertThat(visitorsAfter(workflows, Duration.ZERO)).isEmpty();
     discardFirst(workflows);
@@ -224,15 +222,14 @@ abstract class DecisionsContract extends DeadlineOrderContract {
 
     AtomicLong lowestRead = new AtomicLong(Long.MAX_VALUE);
     EventStore view =
-        watched(
-            (arguments, real) -> {
-              if (arguments.get(0).equals(stream)
-                  && arguments.size() > 1
-                  && arguments.get(1) instanceof ReadStreamOptions range) {
-                lowestRead.accumulateAndGet(range.fromVersion(), Math::min);
-              }
-              return real.get();
-            });
+        watched((arguments, real) -> {
+          if (arguments.get(0).equals(stream)
+              && arguments.size() > 1
+              && arguments.get(1) instanceof ReadStreamOptions range) {
+            lowestRead.accumulateAndGet(range.fromVersion(), Math::min);
+          }
+          return real.get();
+        });
     Workflows second = start(builder(view).run(manager));
     ring("1", "a");
     idle(second);
@@ -264,10 +261,9 @@ abstract class DecisionsContract extends DeadlineOrderContract {
   void aClosedProcessSendsEachTimedCommandOnce() {
     Workflows workflows =
         run(
-            onRing(
-                (step, rang) ->
-                    step.sendAfter(TIMEOUT, name, new Visit("refused"))
-                        .sendAfter(TIMEOUT.multipliedBy(2), name, new Visit("accepted"))));
+            onRing((step, rang) ->
+                step.sendAfter(TIMEOUT, name, new Visit("refused"))
+                    .sendAfter(TIMEOUT.multipliedBy(2), name, new Visit("accepted"))));
     lock(name, true);
     ring("1", "a");
     idle(workflows);

@@ -83,22 +83,20 @@ class FormerManagersTest {
 
     /** Drops the credit of one transfer while the manager is stopped, so it gets no answer. */
     public static void main(String[] arguments) throws IOException {
-      ReleasedProgram.asNode(
-          system -> {
-            EventStore store = EventStore.builder(system).serializer(SERIALIZER).start();
-            Blocking.await(store.ready());
-            Workflows workflows = run(store, /* parksCredits= */ true);
-            DurableSubscription manager =
-                Blocking.await(workflows.subscription("Paying").started());
-            request(store, arguments[0]);
-            await()
-                .atMost(Patience.WHOLE_JOB)
-                .until(() -> Blocking.await(manager.parked()).size() == 1);
-            Blocking.await(manager.awaitPassed(Patience.LIMIT));
-            Blocking.await(workflows.stop());
-            Blocking.await(manager.discardParked(Blocking.await(manager.parked()).get(0)));
-            return "dropped";
-          });
+      ReleasedProgram.asNode(system -> {
+        EventStore store = EventStore.builder(system).serializer(SERIALIZER).start();
+        Blocking.await(store.ready());
+        Workflows workflows = run(store, /* parksCredits= */ true);
+        DurableSubscription manager = Blocking.await(workflows.subscription("Paying").started());
+        request(store, arguments[0]);
+        await()
+            .atMost(Patience.WHOLE_JOB)
+            .until(() -> Blocking.await(manager.parked()).size() == 1);
+        Blocking.await(manager.awaitPassed(Patience.LIMIT));
+        Blocking.await(workflows.stop());
+        Blocking.await(manager.discardParked(Blocking.await(manager.parked()).get(0)));
+        return "dropped";
+      });
     }
   }
 
@@ -129,16 +127,15 @@ class FormerManagersTest {
     String key = Base64.getEncoder().encodeToString(new byte[32]);
     MasterKey master = MasterKey.ofFile(Files.writeString(folder.resolve("key"), key));
     try (TestCluster cluster =
-        start(
-            builder ->
-                builder.encryption(
-                    master,
-                    (type, payload) -> {
-                      if (!isKnown(payload)) {
-                        throw new IllegalArgumentException("no subject for " + payload.getClass());
-                      }
-                      return Optional.empty();
-                    }))) {
+        start(builder ->
+            builder.encryption(
+                master,
+                (type, payload) -> {
+                  if (!isKnown(payload)) {
+                    throw new IllegalArgumentException("no subject for " + payload.getClass());
+                  }
+                  return Optional.empty();
+                }))) {
       assertTransfers(cluster.store(0));
     }
   }

@@ -281,19 +281,18 @@ class GeneratedManagersTest {
   /** Notes the first difference of each process. */
   private void compare(String after) {
     get(workflows.awaitIdle(Patience.LIMIT));
-    expected.forEach(
-        (id, process) -> {
-          List<String> found = Doors.visitors(store, id);
-          int at = Arrays.mismatch(found.toArray(), process.visitors.toArray());
-          if (at >= 0 && differing.add(id)) {
-            differences.add(
-                "after %s, %s has %s in place of %s"
-                    .formatted(
-                        after,
-                        id,
-                        found.stream().skip(at).limit(2).toList(),
-                        process.visitors.stream().skip(at).limit(2).toList()));
-          }
-        });
+    expected.forEach((id, process) -> {
+      List<String> found = Doors.visitors(store, id);
+      int at = Arrays.mismatch(found.toArray(), process.visitors.toArray());
+      if (at >= 0 && differing.add(id)) {
+        differences.add(
+            "after %s, %s has %s in place of %s"
+                .formatted(
+                    after,
+                    id,
+                    found.stream().skip(at).limit(2).toList(),
+                    process.visitors.stream().skip(at).limit(2).toList()));
+      }
+    });
   }
 }

@@ -53,11 +53,10 @@ class HeldDeadlinesTest extends WorkflowsFixture {
     IntStream.range(0, 20).forEach(order -> ring("" + order, "" + order));
 
     List<String> warnings =
-        warningsDuring(
-            () -> {
-              get(store.streams("Payment", Signal.class).append("7", new Knocked("?")));
-              await().until(() -> health.recentProblems().containsKey("deadlines-held"));
-            });
+        warningsDuring(() -> {
+          get(store.streams("Payment", Signal.class).append("7", new Knocked("?")));
+          await().until(() -> health.recentProblems().containsKey("deadlines-held"));
+        });
 
     String problem = health.recentProblems().get("deadlines-held");
     assertThat(problem)
@@ -72,9 +71,8 @@ class HeldDeadlinesTest extends WorkflowsFixture {
     get(subscription.discardParked(get(subscription.parked()).get(0)));
     assertThat(visitorsAfter(workflows, Duration.ZERO)).hasSize(20);
     await()
-        .until(
-            () ->
-                meters.find("holdfast.deadlines.held").gauges().stream()
-                    .allMatch(it -> it.value() == 0));
+        .until(() ->
+            meters.find("holdfast.deadlines.held").gauges().stream()
+                .allMatch(it -> it.value() == 0));
   }
 }

@@ -98,17 +98,16 @@ class MixedReleasesTest {
 
     /** Each request says whether to hold, until one says to leave. */
     public static void main(String[] arguments) throws IOException {
-      ReleasedProgram.asNode(
-          (system, requests) -> {
-            EventStore store = EventStore.builder(system).serializer(SERIALIZER).start();
-            Blocking.await(store.ready());
-            Blocking.await(run(store).subscription(NAME).started());
-            for (String next = requests.next(); !next.equals("leave"); next = requests.next()) {
-              isHolding = next.equals("hold");
-              ReleasedProgram.answer(next);
-            }
-            return "left";
-          });
+      ReleasedProgram.asNode((system, requests) -> {
+        EventStore store = EventStore.builder(system).serializer(SERIALIZER).start();
+        Blocking.await(store.ready());
+        Blocking.await(run(store).subscription(NAME).started());
+        for (String next = requests.next(); !next.equals("leave"); next = requests.next()) {
+          isHolding = next.equals("hold");
+          ReleasedProgram.answer(next);
+        }
+        return "left";
+      });
     }
   }
 

@@ -43,11 +43,10 @@ abstract class OutageContract extends QueueContract {
   void theFollowUpOfAnAnswerTakesNoLaterCommandAlong() {
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        rang.who().equals("open")
-                            ? visit(step, "open").sendAfter(TIMEOUT, name, new Visit("lend"))
-                            : visit(step, rang.who()))
+            onRing((step, rang) ->
+                    rang.who().equals("open")
+                        ? visit(step, "open").sendAfter(TIMEOUT, name, new Visit("lend"))
+                        : visit(step, rang.who()))
                 .onAccepted(
                     Visit.class,
                     (step, it) -> it.visitor().equals("open") ? visit(step, "letter") : step));
@@ -101,12 +100,11 @@ abstract class OutageContract extends QueueContract {
     AtomicBoolean isFixed = new AtomicBoolean();
     Workflows workflows =
         run(
-            rent(
-                () -> {
-                  if (!isFixed.get()) {
-                    throw new IllegalArgumentException("a bug");
-                  }
-                }));
+            rent(() -> {
+              if (!isFixed.get()) {
+                throw new IllegalArgumentException("a bug");
+              }
+            }));
 
     visitorsAfterLateCancellation(workflows);
     assertThat(visitorsAfter(workflows, DAY)).containsExactly("bill", "bill");
@@ -177,11 +175,10 @@ abstract class OutageContract extends QueueContract {
     AtomicBoolean isFixed = new AtomicBoolean();
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        rang.who().equals("placed")
-                            ? step.schedule(TIMEOUT, new Wake())
-                            : visit(step, rang.who()))
+            onRing((step, rang) ->
+                    rang.who().equals("placed")
+                        ? step.schedule(TIMEOUT, new Wake())
+                        : visit(step, rang.who()))
                 .onDeadline(Wake.class, (step, wake) -> visit(step, "timeout"))
                 .on(
                     name + "x",
@@ -213,11 +210,10 @@ abstract class OutageContract extends QueueContract {
     lock(name + "stock", true);
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        rang.who().equals("placed")
-                            ? step.send(name + "stock", new Visit("reserve"))
-                            : visit(step, "shipped"))
+            onRing((step, rang) ->
+                    rang.who().equals("placed")
+                        ? step.send(name + "stock", new Visit("reserve"))
+                        : visit(step, "shipped"))
                 .onRefused(Visit.class, (step, no) -> visit(step, "sold out").end()));
 
     List<String> visitors =
@@ -237,11 +233,10 @@ abstract class OutageContract extends QueueContract {
     lock(name + "stock", true);
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        rang.who().equals("placed")
-                            ? step.send(name + "stock", new Visit("reserve"))
-                            : visit(step, rang.who()).end())
+            onRing((step, rang) ->
+                    rang.who().equals("placed")
+                        ? step.send(name + "stock", new Visit("reserve"))
+                        : visit(step, rang.who()).end())
                 .onRefused(Visit.class, (step, no) -> step.send(no.target(), no.payload())));
 
     assertThat(
@@ -271,11 +266,10 @@ abstract class OutageContract extends QueueContract {
     ring("2", "b");
 
     List<String> warnings =
-        warningsDuring(
-            () -> {
-              visitorsAfter(workflows, DAY);
-              visitorsAfter(workflows, DAY);
-            });
+        warningsDuring(() -> {
+          visitorsAfter(workflows, DAY);
+          visitorsAfter(workflows, DAY);
+        });
 
     assertThat(warnings).filteredOn(it -> it.contains("is never delivered")).hasSize(2);
     assertThat(warnings)
@@ -302,11 +296,10 @@ abstract class OutageContract extends QueueContract {
     failOn("mail");
     Workflows workflows =
         run(
-            onRing(
-                (step, rang) ->
-                    rang.who().equals("mail")
-                        ? visit(step, "mail")
-                        : step.sendAfter(Duration.ofDays(7), name, new Visit("payout"))));
+            onRing((step, rang) ->
+                rang.who().equals("mail")
+                    ? visit(step, "mail")
+                    : step.sendAfter(Duration.ofDays(7), name, new Visit("payout"))));
     DurableSubscription subscription = workflows.subscription(name);
     ring("1", "mail");
     idle(workflows);
@@ -334,14 +327,13 @@ abstract class OutageContract extends QueueContract {
         };
     Workflows workflows =
         run(
-            onRing(
-                (first, rang) -> {
-                  Step<Void, Void> step = first;
-                  for (int i = 1; i <= commands; i++) {
-                    step = step.sendAfter(Duration.ofSeconds(i), name, new Visit("" + i));
-                  }
-                  return step;
-                }));
+            onRing((first, rang) -> {
+              Step<Void, Void> step = first;
+              for (int i = 1; i <= commands; i++) {
+                step = step.sendAfter(Duration.ofSeconds(i), name, new Visit("" + i));
+              }
+              return step;
+            }));
     ring("1", "a");
 
     visitorsAfter(workflows, TIMEOUT);

@@ -45,23 +45,20 @@ abstract class QueueContract extends AnswersContract {
   void overdueMessagesRunInTheOrderOfTheirTimesAndThenOfTheirDeclaration() {
     Workflows workflows =
         run(
-            onRing(
-                (step, rang) -> {
-                  Duration lent = Duration.ofMinutes(Long.parseLong(rang.who()));
-                  String loan = name + "-" + rang.who();
-                  return step.sendAfter(lent.plus(TIMEOUT), loan, new Visit("collect"))
-                      .sendAfter(lent.plus(TIMEOUT), loan, new Visit("close"))
-                      .sendAfter(lent, loan, new Visit("lend"));
-                }));
+            onRing((step, rang) -> {
+              Duration lent = Duration.ofMinutes(Long.parseLong(rang.who()));
+              String loan = name + "-" + rang.who();
+              return step.sendAfter(lent.plus(TIMEOUT), loan, new Visit("collect"))
+                  .sendAfter(lent.plus(TIMEOUT), loan, new Visit("close"))
+                  .sendAfter(lent, loan, new Visit("lend"));
+            }));
     List<String> loans = IntStream.rangeClosed(1, 60).mapToObj(String::valueOf).toList();
 
     visitorsAfterPause(workflows, () -> loans.forEach(loan -> ring(loan, loan)));
 
     assertThat(loans)
-        .filteredOn(
-            loan ->
-                !Doors.visitors(store, name + "-" + loan)
-                    .equals(List.of("lend", "collect", "close")))
+        .filteredOn(loan ->
+            !Doors.visitors(store, name + "-" + loan).equals(List.of("lend", "collect", "close")))
         .isEmpty();
   }
 
@@ -69,11 +66,10 @@ abstract class QueueContract extends AnswersContract {
   void theCommandOfALaterEventFollowsAnOverdueTimedCommand() {
     Workflows workflows =
         run(
-            onRing(
-                (step, rang) ->
-                    rang.who().equals("lend")
-                        ? step.sendAfter(TIMEOUT, name, new Visit("lend"))
-                        : step.send(name, new Visit(rang.who()))));
+            onRing((step, rang) ->
+                rang.who().equals("lend")
+                    ? step.sendAfter(TIMEOUT, name, new Visit("lend"))
+                    : step.send(name, new Visit(rang.who()))));
 
     List<String> visitors =
         visitorsAfterPause(
@@ -154,11 +150,10 @@ abstract class QueueContract extends AnswersContract {
                     Whisper.class,
                     CommandService.of(store.streams("Payee", Doors.Event.class), failing))
                 .run(
-                    onRing(
-                            (step, rang) ->
-                                step.send(name, new Visit("debit"))
-                                    .send(name, new Whisper(name, "credit"))
-                                    .endWhenAnswered())
+                    onRing((step, rang) ->
+                            step.send(name, new Visit("debit"))
+                                .send(name, new Whisper(name, "credit"))
+                                .endWhenAnswered())
                         .sends(Whisper.class)
                         .onRefused(Whisper.class, onRefused)));
     ring("1", "transfer");
@@ -220,16 +215,14 @@ abstract class QueueContract extends AnswersContract {
         .forEach(i -> get(store.appendBatch(AppendBatchInput.of("Door|sold" + name, sales))));
     AtomicInteger read = new AtomicInteger();
     EventStore view =
-        watched(
-            (arguments, real) ->
-                real.get()
-                    .whenComplete(
-                        (result, failure) -> {
-                          if (result instanceof ReadStreamResult page
-                              && arguments.get(0).equals("Door|sold" + name)) {
-                            read.addAndGet(page.events().size());
-                          }
-                        }));
+        watched((arguments, real) ->
+            real.get()
+                .whenComplete((result, failure) -> {
+                  if (result instanceof ReadStreamResult page
+                      && arguments.get(0).equals("Door|sold" + name)) {
+                    read.addAndGet(page.events().size());
+                  }
+                }));
     IntStream.range(0, 30).forEach(order -> ring("" + order, "" + order));
 
     Workflows workflows =
@@ -253,17 +246,15 @@ abstract class QueueContract extends AnswersContract {
             batch ->
                 batch
                     .events()
-                    .forEach(
-                        event ->
-                            requireNonNull(event.metadata().correlationId(), "correlation id")));
+                    .forEach(event ->
+                        requireNonNull(event.metadata().correlationId(), "correlation id")));
     Workflows workflows =
         start(
             builder(strict)
                 .run(
-                    onRing(
-                        (step, rang) ->
-                            step.send(name, new Visit("now"))
-                                .sendAfter(TIMEOUT, name, new Visit("later")))));
+                    onRing((step, rang) ->
+                        step.send(name, new Visit("now"))
+                            .sendAfter(TIMEOUT, name, new Visit("later")))));
 
     IntStream.range(0, 5).forEach(order -> ring("" + order, "a"));
 
@@ -280,10 +271,9 @@ abstract class QueueContract extends AnswersContract {
         };
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        step.sendAfter(TIMEOUT, name, new Visit("lend"))
-                            .sendAfter(TIMEOUT.plus(TIMEOUT), name, new Visit("collect")))
+            onRing((step, rang) ->
+                    step.sendAfter(TIMEOUT, name, new Visit("lend"))
+                        .sendAfter(TIMEOUT.plus(TIMEOUT), name, new Visit("collect")))
                 .inStrictOrder());
     ring("1", "a");
 
@@ -292,11 +282,10 @@ abstract class QueueContract extends AnswersContract {
         ProcessReader.of(store, name, (event, type) -> Optional.of(event.payloadAs(type)));
     assertThat(get(reader.process("1")).messages())
         .hasSize(2)
-        .allSatisfy(
-            it ->
-                assertThat(it.error().orElseThrow())
-                    .contains("IllegalStateException", "QueueContract", "the node's log")
-                    .doesNotContain("Ada"));
+        .allSatisfy(it ->
+            assertThat(it.error().orElseThrow())
+                .contains("IllegalStateException", "QueueContract", "the node's log")
+                .doesNotContain("Ada"));
     beforeDecision = command -> {};
     assertThat(visitorsAfter(workflows, TIMEOUT)).containsExactly("lend", "collect");
   }
@@ -324,11 +313,10 @@ abstract class QueueContract extends AnswersContract {
     lock(name + "locked", true);
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        step.send(name + "locked", new Visit(""))
-                            .sendAfter(day.multipliedBy(2), name, new Visit(rang.who()))
-                            .end())
+            onRing((step, rang) ->
+                    step.send(name + "locked", new Visit(""))
+                        .sendAfter(day.multipliedBy(2), name, new Visit(rang.who()))
+                        .end())
                 .deleteAfter(day));
     ring("gone", "first");
 

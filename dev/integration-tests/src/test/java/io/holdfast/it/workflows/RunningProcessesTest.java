@@ -76,10 +76,8 @@ class RunningProcessesTest extends WorkflowsFixture {
     var subscription = workflows.subscription(name);
     get(subscription.pause());
     await()
-        .until(
-            () ->
-                get(subscription.status()).instances().get(0).state()
-                    == InstanceStatus.State.PAUSED);
+        .until(() ->
+            get(subscription.status()).instances().get(0).state() == InstanceStatus.State.PAUSED);
     work.run();
     get(subscription.resume());
   }
@@ -220,16 +218,15 @@ class RunningProcessesTest extends WorkflowsFixture {
         };
     Workflows workflows =
         running(
-            onRing(
-                    (step, rang) ->
-                        visit(
-                            switch (overdue) {
-                              case NONE -> step;
-                              case DEADLINE -> step.schedule(Duration.ZERO, new Wake());
-                              case TIMED_COMMAND ->
-                                  step.sendAfter(Duration.ZERO, name + "bill", new Visit("999"));
-                            },
-                            "1"))
+            onRing((step, rang) ->
+                    visit(
+                        switch (overdue) {
+                          case NONE -> step;
+                          case DEADLINE -> step.schedule(Duration.ZERO, new Wake());
+                          case TIMED_COMMAND ->
+                              step.sendAfter(Duration.ZERO, name + "bill", new Visit("999"));
+                        },
+                        "1"))
                 .onDeadline(Wake.class, (step, wake) -> step.send(name + "bill", new Visit("999")))
                 .on(
                     name,
@@ -340,13 +337,12 @@ class RunningProcessesTest extends WorkflowsFixture {
 
     await()
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              knock("1");
-              var last = ReadStreamOptions.all().reversed().limit(25);
-              return get(store.readStream(name + ".process|1", last)).events().stream()
-                  .allMatch(it -> it.payload() instanceof Counted);
-            });
+        .until(() -> {
+          knock("1");
+          var last = ReadStreamOptions.all().reversed().limit(25);
+          return get(store.readStream(name + ".process|1", last)).events().stream()
+              .allMatch(it -> it.payload() instanceof Counted);
+        });
 
     assertThat(waitedEvents("1")).as("the backlog, and fewer new events").isBetween(500L, 999L);
   }

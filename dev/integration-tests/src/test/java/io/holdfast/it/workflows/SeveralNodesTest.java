@@ -91,12 +91,11 @@ class SeveralNodesTest {
               .toList();
       var claims =
           IntStream.range(0, 16)
-              .mapToObj(
-                  i ->
-                      Doors.on(cluster.store(i % 3), command -> {})
-                          .command("" + i, new Visit("registered"))
-                          .and(keys.get(i % 3).claim("ada@example.com", "" + i))
-                          .tryCommit())
+              .mapToObj(i ->
+                  Doors.on(cluster.store(i % 3), command -> {})
+                      .command("" + i, new Visit("registered"))
+                      .and(keys.get(i % 3).claim("ada@example.com", "" + i))
+                      .tryCommit())
               .toList();
       List<Integer> winners =
           IntStream.range(0, 16)

@@ -153,13 +153,11 @@ class StreamExpiryTest {
           .forEach(stage -> await(stage));
       await(other.closeStream("Order|0", ExpectedVersion.any()));
       List<CqlGate.Request> reads = new CopyOnWriteArrayList<>();
-      gate.watch(
-          request -> {
-            if (request.cql().startsWith("SELECT")
-                && unrelated.stream().anyMatch(request::mentions)) {
-              reads.add(request);
-            }
-          });
+      gate.watch(request -> {
+        if (request.cql().startsWith("SELECT") && unrelated.stream().anyMatch(request::mentions)) {
+          reads.add(request);
+        }
+      });
       // If these streams were paced, the run would take longer than any wait.
       StreamExpiry slow =
           StreamExpiry.of(watched.node(0).system(), other)

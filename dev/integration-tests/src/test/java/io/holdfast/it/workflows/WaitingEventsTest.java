@@ -113,10 +113,9 @@ class WaitingEventsTest extends WorkflowsFixture {
     ids.forEach(id -> get(store.subjects().erase(name + id)));
 
     List<String> warnings =
-        warningsDuring(
-            () ->
-                assertThat(visitorsAfter(run(manager(/* isFixed= */ true)), HOUR))
-                    .containsExactly("nobody"));
+        warningsDuring(() ->
+            assertThat(visitorsAfter(run(manager(/* isFixed= */ true)), HOUR))
+                .containsExactly("nobody"));
 
     assertThat(warnings).anyMatch(it -> it.contains(".process|lost' never gets event 1"));
     assertThat(snapshotsOf("redacted")).noneMatch(it -> it.length() > MAX_MARKER);

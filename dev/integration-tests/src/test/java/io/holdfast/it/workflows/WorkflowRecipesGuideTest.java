@@ -102,16 +102,14 @@ class WorkflowRecipesGuideTest {
                 String id = requests.entityId(event.streamId());
                 return store
                     .getStreamVersion(event.streamId())
-                    .thenCompose(
-                        version ->
-                            version > event.version()
-                                ? CompletableFuture.completedFuture(null)
-                                : provider
-                                    .charge(id, event.payload().cents())
-                                    .thenCompose(
-                                        approved ->
-                                            payments.handleOnce(
-                                                id, "outcome", new RecordOutcome(approved))));
+                    .thenCompose(version ->
+                        version > event.version()
+                            ? CompletableFuture.completedFuture(null)
+                            : provider
+                                .charge(id, event.payload().cents())
+                                .thenCompose(approved ->
+                                    payments.handleOnce(
+                                        id, "outcome", new RecordOutcome(approved))));
               });
     }
   }
@@ -287,13 +285,12 @@ class WorkflowRecipesGuideTest {
     Map.of("1", "ada", "2", "bob", "3", "ada")
         .forEach((id, email) -> get(streams.append(id, new EmailSet(email))));
     Rule<ConfirmEmail> confirming =
-        new Rule<>(
-            (command, email) -> {
-              if (!command.email().equals(email)) {
-                throw new CommandRefusedException("the address has changed");
-              }
-              return List.of();
-            });
+        new Rule<>((command, email) -> {
+          if (!command.email().equals(email)) {
+            throw new CommandRefusedException("the address has changed");
+          }
+          return List.of();
+        });
     var accounts = CommandService.of(streams, confirming);
     UniqueKeys emails = get(UniqueKeys.open(store, "Email", "0123456789abcdef", key -> key));
     List<String> ids = List.of("1", "2", "3");

@@ -82,18 +82,16 @@ class WorkflowRollbackTest {
     }
 
     public static void main(String[] arguments) throws IOException {
-      ReleasedProgram.asNode(
-          system -> {
-            InstantSource clock = InstantSource.fixed(Instant.parse(arguments[0]));
-            EventStore store =
-                EventStore.builder(system).serializer(SERIALIZER).clock(clock).start();
-            Blocking.await(store.ready());
-            Workflows workflows = run(store, clock, LOAN, command -> {});
-            catchUpAndReset(workflows);
-            return workflows.deadlines("Loan")
-                + " "
-                + Blocking.await(workflows.subscription("Loan").parked());
-          });
+      ReleasedProgram.asNode(system -> {
+        InstantSource clock = InstantSource.fixed(Instant.parse(arguments[0]));
+        EventStore store = EventStore.builder(system).serializer(SERIALIZER).clock(clock).start();
+        Blocking.await(store.ready());
+        Workflows workflows = run(store, clock, LOAN, command -> {});
+        catchUpAndReset(workflows);
+        return workflows.deadlines("Loan")
+            + " "
+            + Blocking.await(workflows.subscription("Loan").parked());
+      });
     }
   }
 
@@ -122,12 +120,8 @@ class WorkflowRollbackTest {
                 }
               });
       List.of("plain", "refused", "parked")
-          .forEach(
-              id ->
-                  get(
-                      store
-                          .streams("Order", Service.Placed.class)
-                          .append(id, new Service.Placed())));
+          .forEach(id ->
+              get(store.streams("Order", Service.Placed.class).append(id, new Service.Placed())));
       get(workflows.awaitIdle(Patience.LIMIT));
       clock.advance(Duration.ofMinutes(10));
       get(workflows.awaitIdle(Patience.LIMIT));

@@ -71,9 +71,8 @@ abstract class WorkflowsContract extends OutageContract {
     List<String> delays = List.of("-P1D", "PT1S", "PT15M", "PT5H", "P3D", "P3650D");
     Workflows workflows =
         run(
-            onRing(
-                (step, rang) ->
-                    step.sendAfter(Duration.parse(rang.who()), name, new Visit(rang.who()))));
+            onRing((step, rang) ->
+                step.sendAfter(Duration.parse(rang.who()), name, new Visit(rang.who()))));
     Instant start = clock.instant().truncatedTo(ChronoUnit.MILLIS);
     delays.forEach(delay -> ring(delay, delay));
     for (int i = 1; i < delays.size(); i++) {
@@ -119,11 +118,10 @@ abstract class WorkflowsContract extends OutageContract {
             .map(StreamDomainEvent::id)
             .toList();
     assertThat(get(store.readStream("Door|" + name)).events())
-        .allSatisfy(
-            event -> {
-              assertThat(event.metadata().withCausationId(null)).isEqualTo(request);
-              assertThat(event.metadata().causationId()).isIn(causes);
-            });
+        .allSatisfy(event -> {
+          assertThat(event.metadata().withCausationId(null)).isEqualTo(request);
+          assertThat(event.metadata().causationId()).isIn(causes);
+        });
   }
 
   private Step<Integer, Counted> second(Step<Integer, Counted> step) {
@@ -186,9 +184,8 @@ abstract class WorkflowsContract extends OutageContract {
     get(Doors.on(store, command -> {}).handle(name, new Lock(true)));
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        step.send(name, new Visit("refused")).send(name, new Lock(false)).end())
+            onRing((step, rang) ->
+                    step.send(name, new Visit("refused")).send(name, new Lock(false)).end())
                 .sends(Lock.class));
     ring("1", "a");
     idle(workflows);
@@ -202,10 +199,9 @@ abstract class WorkflowsContract extends OutageContract {
     get(store.closeStream("Door|closed" + name, ExpectedVersion.any()));
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        step.sendAfter(Duration.ZERO, "closed" + name, new Visit(""))
-                            .send("closed" + name, new Visit(rang.who())))
+            onRing((step, rang) ->
+                    step.sendAfter(Duration.ZERO, "closed" + name, new Visit(""))
+                        .send("closed" + name, new Visit(rang.who())))
                 .onRefused(Visit.class, (step, refusal) -> step.send(name, refusal.payload())));
     List<String> all = IntStream.range(0, 30).mapToObj(i -> "v" + i).toList();
     all.forEach(who -> ring(who, who));
@@ -223,9 +219,8 @@ abstract class WorkflowsContract extends OutageContract {
         };
     Workflows workflows =
         run(
-            onRing(
-                (step, rang) ->
-                    step.sendAfter(Duration.ofMinutes(1), name, new Visit(rang.who()))));
+            onRing((step, rang) ->
+                step.sendAfter(Duration.ofMinutes(1), name, new Visit(rang.who()))));
     MeterRegistry meters = new SimpleMeterRegistry();
     WorkflowMetrics.of(workflows).bindTo(meters);
     ring("1", "bad");
@@ -246,11 +241,10 @@ abstract class WorkflowsContract extends OutageContract {
   void retriesThroughAnOutageWithoutParking() {
     AtomicInteger failures = new AtomicInteger();
     EventStore failing =
-        watched(
-            (arguments, real) ->
-                arguments.get(0) instanceof AppendToStreams && failures.incrementAndGet() <= 11
-                    ? failedFuture(new UnavailableException("*", "an outage"))
-                    : real.get());
+        watched((arguments, real) ->
+            arguments.get(0) instanceof AppendToStreams && failures.incrementAndGet() <= 11
+                ? failedFuture(new UnavailableException("*", "an outage"))
+                : real.get());
     Workflows workflows =
         start(builder(failing).run(onRing((step, rang) -> step.send(name, new Visit(rang.who())))));
     ring("1", "a");
@@ -262,19 +256,17 @@ abstract class WorkflowsContract extends OutageContract {
   void deadlinesDoNotWaitUntilTheEndOfTheFeedIsFound() {
     CompletableFuture<Void> gate = new CompletableFuture<>();
     EventStore slow =
-        watched(
-            (arguments, real) ->
-                arguments.equals(List.of(FeedOffset.now()))
-                        && Thread.currentThread().getName().startsWith("holdfast-deadlines-")
-                    ? gate.thenCompose(open -> real.get())
-                    : real.get());
+        watched((arguments, real) ->
+            arguments.equals(List.of(FeedOffset.now()))
+                    && Thread.currentThread().getName().startsWith("holdfast-deadlines-")
+                ? gate.thenCompose(open -> real.get())
+                : real.get());
     Workflows workflows =
         start(
             builder(slow)
                 .run(
-                    onRing(
-                        (step, rang) ->
-                            step.sendAfter(Duration.ZERO, name, new Visit(rang.who())))));
+                    onRing((step, rang) ->
+                        step.sendAfter(Duration.ZERO, name, new Visit(rang.who())))));
     ring("1", "a");
     await().until(() -> Doors.visitors(store, name).equals(List.of("a")));
 
@@ -294,36 +286,33 @@ abstract class WorkflowsContract extends OutageContract {
     int count = 3_000;
     Instant midnight = clock.instant().plus(Duration.ofDays(7));
     ProcessManager<Void, Void> manager =
-        onRing(
-            (step, rang) -> {
-              Step<Void, Void> next = step;
-              for (int i = 0; i < 200; i++) {
-                next = next.sendAt(midnight, name, new Visit(rang.who() + "-" + i));
-              }
-              return next;
-            });
+        onRing((step, rang) -> {
+          Step<Void, Void> next = step;
+          for (int i = 0; i < 200; i++) {
+            next = next.sendAt(midnight, name, new Visit(rang.who() + "-" + i));
+          }
+          return next;
+        });
     CompletableFuture<Void> gate = new CompletableFuture<>();
     List<CompletionStage<?>> snapshots = new CopyOnWriteArrayList<>();
     AtomicLong lowestRead = new AtomicLong();
     AtomicInteger firing = new AtomicInteger();
     Set<String> slots = ConcurrentHashMap.newKeySet();
     EventStore view =
-        watched(
-            (arguments, real) -> {
-              if (arguments.get(0) instanceof StreamSnapshot) {
-                snapshots.add(real.get());
-                return snapshots.get(snapshots.size() - 1);
-              } else if (arguments.size() == 2
-                  && arguments.get(1) instanceof ReadStreamOptions range) {
-                if (!arguments.get(0).toString().contains(".deadlines|")) {
-                  firing.incrementAndGet();
-                  return gate.thenCompose(open -> real.get());
-                }
-                slots.add(arguments.get(0).toString());
-                lowestRead.accumulateAndGet(range.fromVersion(), Math::min);
-              }
-              return real.get();
-            });
+        watched((arguments, real) -> {
+          if (arguments.get(0) instanceof StreamSnapshot) {
+            snapshots.add(real.get());
+            return snapshots.get(snapshots.size() - 1);
+          } else if (arguments.size() == 2 && arguments.get(1) instanceof ReadStreamOptions range) {
+            if (!arguments.get(0).toString().contains(".deadlines|")) {
+              firing.incrementAndGet();
+              return gate.thenCompose(open -> real.get());
+            }
+            slots.add(arguments.get(0).toString());
+            lowestRead.accumulateAndGet(range.fromVersion(), Math::min);
+          }
+          return real.get();
+        });
     Workflows first = start(builder(view).run(manager));
     IntStream.range(0, count / 200).forEach(who -> ring(who + "x".repeat(300), "" + who));
     idle(first);
@@ -349,18 +338,16 @@ abstract class WorkflowsContract extends OutageContract {
   void anIdleRunnerThatLosesTheStoreStepsBack() {
     AtomicBoolean isCutOff = new AtomicBoolean();
     EventStore view =
-        watched(
-            (arguments, real) ->
-                arguments.equals(List.of("ready")) && isCutOff.getAndSet(false)
-                    ? failedFuture(new UnavailableException("*", "cut off"))
-                    : real.get());
+        watched((arguments, real) ->
+            arguments.equals(List.of("ready")) && isCutOff.getAndSet(false)
+                ? failedFuture(new UnavailableException("*", "cut off"))
+                : real.get());
     Workflows workflows =
         start(
             builder(view)
                 .run(
-                    onRing(
-                        (step, rang) ->
-                            step.sendAfter(Duration.ofDays(1), name, new Visit(rang.who())))));
+                    onRing((step, rang) ->
+                        step.sendAfter(Duration.ofDays(1), name, new Visit(rang.who())))));
     ring("1", "a");
     idle(workflows);
     isCutOff.set(true);
@@ -373,10 +360,8 @@ abstract class WorkflowsContract extends OutageContract {
   void erasureAndDeletionDropMessagesButNotTheirRedactedForms() {
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        step.schedule(
-                            Duration.ofHours(1), new Whisper(name + rang.who(), rang.who())))
+            onRing((step, rang) ->
+                    step.schedule(Duration.ofHours(1), new Whisper(name + rang.who(), rang.who())))
                 .onDeadline(
                     Whisper.class,
                     (step, whisper) -> step.send(name, new Visit(whisper.words())).end()));
@@ -405,10 +390,9 @@ abstract class WorkflowsContract extends OutageContract {
             "give only the part after", step -> step.send("Door|1", new Visit("")));
     Workflows workflows =
         run(
-            onRing(
-                    (step, rang) ->
-                        bad.getOrDefault(rang.who(), it -> it)
-                            .apply(step.send(name, new Visit(rang.who()))))
+            onRing((step, rang) ->
+                    bad.getOrDefault(rang.who(), it -> it)
+                        .apply(step.send(name, new Visit(rang.who()))))
                 .onDeadline(Wake.class, (step, wake) -> step)
                 .onDeadline(Unregistered.class, (step, wake) -> step));
     bad.keySet().forEach(remedy -> ring(remedy, remedy));

@@ -103,22 +103,20 @@ abstract class WorkflowsFixture {
             Doors.Command.class,
             Doors.Event.class);
     TestCluster.Node node =
-        start(
-            builder ->
-                builder
-                    .serializer(serializer)
-                    .clock(time())
-                    .redaction(
-                        (type, payload) ->
-                            payload instanceof Whisper it && it.words().equals("redacted")
-                                ? Optional.of(new Whisper(it.person(), "nobody"))
-                                : Optional.empty())
-                    .encryption(
-                        master,
-                        (type, payload) ->
-                            payload instanceof Whisper it
-                                ? Optional.of(it.person())
-                                : Optional.empty()));
+        start(builder ->
+            builder
+                .serializer(serializer)
+                .clock(time())
+                .redaction((type, payload) ->
+                    payload instanceof Whisper it && it.words().equals("redacted")
+                        ? Optional.of(new Whisper(it.person(), "nobody"))
+                        : Optional.empty())
+                .encryption(
+                    master,
+                    (type, payload) ->
+                        payload instanceof Whisper it
+                            ? Optional.of(it.person())
+                            : Optional.empty()));
     system = node.system();
     store = node.store();
     get(store.ready());

@@ -170,11 +170,10 @@ class WorkflowsGuideTest {
     CommandService<BookingCommand, Integer, BookingEvent> bookings =
         CommandService.of(
             streams,
-            new Plain<>(
-                command ->
-                    command instanceof Place place
-                        ? new Placed(place.room())
-                        : new Cancelled("unpaid")));
+            new Plain<>(command ->
+                command instanceof Place place
+                    ? new Placed(place.room())
+                    : new Cancelled("unpaid")));
     Workflows workflows = Expiry.start(store, bookings);
     try {
       await(bookings.handle("17", new Place("101")));

@@ -55,11 +55,10 @@ class WorkflowsOnCassandraTest extends WorkflowsContract {
     assertThat(visitorsAfter(workflows, Duration.ZERO)).containsExactly("a");
     assertThat(get(workflows.subscription(name).parked()))
         .singleElement()
-        .satisfies(
-            parked -> {
-              assertThat(parked.streamId()).isEqualTo(name + ".process|1");
-              assertThat(parked.error()).contains("DamagedDataException", "Door|" + damaged);
-            });
+        .satisfies(parked -> {
+          assertThat(parked.streamId()).isEqualTo(name + ".process|1");
+          assertThat(parked.error()).contains("DamagedDataException", "Door|" + damaged);
+        });
   }
 
   /** At a high rate, each batch is full, so the partitions have only records of offers. */

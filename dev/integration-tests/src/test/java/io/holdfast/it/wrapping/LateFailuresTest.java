@@ -179,13 +179,12 @@ class LateFailuresTest extends OnBothStores {
   @Test
   void aRenamedAppendIsNotCalledAConflict() {
     failure(
-        appendFirstThrough(
-            given ->
-                store
-                    .appendBatch(
-                        new AppendBatchInput(
-                            stream + "-of-tenant", given.events(), given.expectedVersion()))
-                    .thenCompose(this::failingAudit)),
+        appendFirstThrough(given ->
+            store
+                .appendBatch(
+                    new AppendBatchInput(
+                        stream + "-of-tenant", given.events(), given.expectedVersion()))
+                .thenCompose(this::failingAudit)),
         UnknownOutcomeException.class);
   }
 
@@ -373,11 +372,10 @@ class LateFailuresTest extends OnBothStores {
         (given, next) ->
             mirror
                 .tryAppendAll(given)
-                .thenCompose(
-                    mirrored ->
-                        refuses
-                            ? failedFuture(new RejectedException(stream, "forbidden"))
-                            : next.send(given)));
+                .thenCompose(mirrored ->
+                    refuses
+                        ? failedFuture(new RejectedException(stream, "forbidden"))
+                        : next.send(given)));
   }
 
   @ParameterizedTest

@@ -127,10 +127,9 @@ class RebuiltAppendsTest extends OnBothStores {
           public CompletionStage<ReadStreamResult> readStream(
               String id, ReadStreamOptions options, long pageBytes) {
             return super.readStream(id, options, pageBytes)
-                .thenApply(
-                    page ->
-                        new ReadStreamResult(
-                            List.of(), page.continueFrom(), page.stream(), page.readTo()));
+                .thenApply(page ->
+                    new ReadStreamResult(
+                        List.of(), page.continueFrom(), page.stream(), page.readTo()));
           }
         };
     assertUnknown(through(given -> send(given, keeps).thenCompose(done -> conflict(audit))), 1);
@@ -141,11 +140,10 @@ class RebuiltAppendsTest extends OnBothStores {
   void isNotCalledRejectedWhileItIsInFlight(Keeps keeps) {
     checksRefusals = keeps == Keeps.NOTHING;
     assertUnknown(
-        through(
-            given -> {
-              var unused = send(given, keeps);
-              return refusal();
-            }),
+        through(given -> {
+          var unused = send(given, keeps);
+          return refusal();
+        }),
         1);
   }
 
@@ -153,14 +151,13 @@ class RebuiltAppendsTest extends OnBothStores {
   @EnumSource
   void isStoredOnceIfTheProxyForcesItAfterAConflict(Keeps keeps) {
     assertUnknown(
-        through(
-            given -> {
-              var first = new AppendBatchInput(renamed, given.events(), given.expectedVersion());
-              return append(renamed)
-                  .thenCompose(rival -> store.tryAppend(first))
-                  .thenCompose(lost -> send(first.withExpectedVersion(1), keeps))
-                  .thenCompose(done -> conflict(audit));
-            }),
+        through(given -> {
+          var first = new AppendBatchInput(renamed, given.events(), given.expectedVersion());
+          return append(renamed)
+              .thenCompose(rival -> store.tryAppend(first))
+              .thenCompose(lost -> send(first.withExpectedVersion(1), keeps))
+              .thenCompose(done -> conflict(audit));
+        }),
         2);
   }
 
@@ -169,10 +166,9 @@ class RebuiltAppendsTest extends OnBothStores {
   void isDecidedAgainAfterTheEqualEventOfARival(Keeps keeps) {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     Tally tally =
-        through(
-            given ->
-                append(isFirst.getAndSet(false) ? renamed : audit)
-                    .thenCompose(rival -> send(given, keeps)));
+        through(given ->
+            append(isFirst.getAndSet(false) ? renamed : audit)
+                .thenCompose(rival -> send(given, keeps)));
     assertThat(get(tally.service.handle(stream, new Marked(1))).version()).isEqualTo(2);
     assertThat(tally.decisions).hasValue(2);
   }
@@ -189,11 +185,10 @@ class RebuiltAppendsTest extends OnBothStores {
   @Test
   void aRefusalCountsIfOnlyAnAuditStreamHasTheEvents() {
     Tally tally =
-        through(
-            given ->
-                store
-                    .appendBatch(AppendBatchInput.of(audit, given.events()))
-                    .thenCompose(noted -> refusal()));
+        through(given ->
+            store
+                .appendBatch(AppendBatchInput.of(audit, given.events()))
+                .thenCompose(noted -> refusal()));
     failure(tally.service.handle(stream, new Marked(1)), RejectedException.class);
   }
 
@@ -208,11 +203,10 @@ class RebuiltAppendsTest extends OnBothStores {
   void checkedRefusalsFindACopyThatWasSentBeforeTheOriginal(Keeps keeps) {
     checksRefusals = true;
     assertUnknown(
-        through(
-            given -> {
-              var original = new AppendBatchInput(renamed, given.events(), given.expectedVersion());
-              return send(given, keeps).thenCompose(copied -> store.appendBatch(original));
-            }),
+        through(given -> {
+          var original = new AppendBatchInput(renamed, given.events(), given.expectedVersion());
+          return send(given, keeps).thenCompose(copied -> store.appendBatch(original));
+        }),
         1);
   }
 
@@ -237,11 +231,10 @@ class RebuiltAppendsTest extends OnBothStores {
   @EnumSource
   void isStoredOnceIfOnAppendBypassesNext(Keeps keeps) {
     Tally tally =
-        intercepted(
-            (given, next) ->
-                send(given, keeps)
-                    .thenCompose(done -> conflict(audit))
-                    .thenCompose(never -> refusal()));
+        intercepted((given, next) ->
+            send(given, keeps)
+                .thenCompose(done -> conflict(audit))
+                .thenCompose(never -> refusal()));
     failure(tally.service.handle(renamed, new Marked(1)), UnknownOutcomeException.class);
     assertThat(get(store.getStreamVersion(renamed))).isEqualTo(1);
   }
@@ -251,14 +244,13 @@ class RebuiltAppendsTest extends OnBothStores {
     Marked constant = new Marked(1);
     AtomicBoolean isFirst = new AtomicBoolean(true);
     Tally tally =
-        intercepted(
-            (given, next) -> {
-              List<NewEvent<?>> tagged = List.of(given.events().get(0).withTags("tenant"));
-              var changed = new AppendBatchInput(stream, tagged, given.expectedVersion());
-              return store
-                  .append(AppendEventInput.of(isFirst.getAndSet(false) ? stream : audit, constant))
-                  .thenCompose(rival -> next.send(AppendToStreams.of(changed)));
-            });
+        intercepted((given, next) -> {
+          List<NewEvent<?>> tagged = List.of(given.events().get(0).withTags("tenant"));
+          var changed = new AppendBatchInput(stream, tagged, given.expectedVersion());
+          return store
+              .append(AppendEventInput.of(isFirst.getAndSet(false) ? stream : audit, constant))
+              .thenCompose(rival -> next.send(AppendToStreams.of(changed)));
+        });
     assertThat(get(tally.service.handle(stream, constant)).version()).isEqualTo(2);
   }
 

@@ -20,15 +20,14 @@ public final class GracefulEnd {
   public static <T> T run(Runnable stop, Supplier<T> task) {
     CountDownLatch ended = new CountDownLatch(1);
     Thread hook =
-        new Thread(
-            () -> {
-              stop.run();
-              try {
-                ended.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        new Thread(() -> {
+          stop.run();
+          try {
+            ended.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     Runtime.getRuntime().addShutdownHook(hook);
     try {
       return task.get();

@@ -14,16 +14,15 @@ public final class Printable {
   public static String of(String text) {
     StringBuilder printable = new StringBuilder(text.length());
     text.codePoints()
-        .forEach(
-            point -> {
-              if (isVisible(point)) {
-                printable.appendCodePoint(point);
-              } else {
-                for (char unit : Character.toChars(point)) {
-                  printable.append(String.format(Locale.ROOT, "\\u%04x", (int) unit));
-                }
-              }
-            });
+        .forEach(point -> {
+          if (isVisible(point)) {
+            printable.appendCodePoint(point);
+          } else {
+            for (char unit : Character.toChars(point)) {
+              printable.append(String.format(Locale.ROOT, "\\u%04x", (int) unit));
+            }
+          }
+        });
     return printable.toString();
   }
 

@@ -52,8 +52,7 @@ final class TableRanges<T> {
 
   /** False if the read fails, as with too many tombstones. The range's parts are then scanned. */
   private boolean hasNoRows(TokenRange range) {
-    return reads.get(
-        keyspace ->
-            scan.apply(range).next().handle((rows, failure) -> failure == null && rows.isEmpty()));
+    return reads.get(keyspace ->
+        scan.apply(range).next().handle((rows, failure) -> failure == null && rows.isEmpty()));
   }
 }

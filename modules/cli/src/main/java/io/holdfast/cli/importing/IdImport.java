@@ -402,9 +402,8 @@ final class IdImport {
     choices
         .limits()
         .problem(snapshot)
-        .ifPresent(
-            problem ->
-                findings.add(Kind.TOO_LARGE, /* problem= */ true, snapshot.sequenceNr(), problem));
+        .ifPresent(problem ->
+            findings.add(Kind.TOO_LARGE, /* problem= */ true, snapshot.sequenceNr(), problem));
     writeOrReport(
         "snapshot %s is new".formatted(snapshot.sequenceNr()),
         stream -> {

@@ -55,10 +55,9 @@ final class ListedId {
   }
 
   void copyTo(IdListing listing) {
-    facts.forEach(
-        (fact, entries) ->
-            entries.forEach(
-                (first, rest) -> listing.add(id, fact, first, rest.second(), rest.third())));
+    facts.forEach((fact, entries) ->
+        entries.forEach(
+            (first, rest) -> listing.add(id, fact, first, rest.second(), rest.third())));
   }
 
   String id() {

@@ -174,10 +174,9 @@ final class OldSettings {
     return Stream.concat(
         Stream.of("pekko.persistence.cassandra", "akka.persistence.cassandra"),
         config.entrySet().stream()
-            .filter(
-                setting ->
-                    setting.getKey().endsWith(JOURNAL_CLASS)
-                        && values(setting.getValue()).anyMatch(JOURNALS::contains))
+            .filter(setting ->
+                setting.getKey().endsWith(JOURNAL_CLASS)
+                    && values(setting.getValue()).anyMatch(JOURNALS::contains))
             .map(Map.Entry::getKey)
             .map(path -> path.substring(0, path.length() - JOURNAL_CLASS.length())));
   }

@@ -110,13 +110,12 @@ final class SourceTables {
     if (metadata != null) {
       session
           .readKeys(metadata.scan(), range.after(), range.upTo())
-          .forEach(
-              row -> {
-                String id = requireNonNull(row.getString(0));
-                long deletedTo = row.getLong(1);
-                long noSecondNumber = 0; // Other kinds of facts have two numbers.
-                listing.add(id, Fact.DELETION, deletedTo, noSecondNumber);
-              });
+          .forEach(row -> {
+            String id = requireNonNull(row.getString(0));
+            long deletedTo = row.getLong(1);
+            long noSecondNumber = 0; // Other kinds of facts have two numbers.
+            listing.add(id, Fact.DELETION, deletedTo, noSecondNumber);
+          });
     }
     if (snapshots != null) {
       snapshots.list(range, listing);

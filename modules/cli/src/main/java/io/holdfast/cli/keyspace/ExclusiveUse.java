@@ -201,13 +201,12 @@ public final class ExclusiveUse {
 
   /** See {@link StoreLock#pass}. */
   public void pass(UUID generation, @Nullable String holder) {
-    ifLockExists(
-        () -> {
-          if (holder != null && state().generation() == null) {
-            var unused = lock.lock(holder, generation); // The command has just created the table.
-          }
-          lock.pass(generation, holder);
-        });
+    ifLockExists(() -> {
+      if (holder != null && state().generation() == null) {
+        var unused = lock.lock(holder, generation); // The command has just created the table.
+      }
+      lock.pass(generation, holder);
+    });
   }
 
   /** Shuts out the nodes that do not support this build's schema version. */

@@ -316,11 +316,10 @@ public final class KeyspaceReader implements AutoCloseable {
         .events()
         .batches()
         .readBatch(persistenceId, tail.sequenceNr())
-        .thenCompose(
-            batch ->
-                batch.isPresent()
-                    ? parts().find(batch.get()).thenApply(PartDecisions.Answer.UNCOMMITTED::equals)
-                    : CompletableFuture.completedFuture(false))
+        .thenCompose(batch ->
+            batch.isPresent()
+                ? parts().find(batch.get()).thenApply(PartDecisions.Answer.UNCOMMITTED::equals)
+                : CompletableFuture.completedFuture(false))
         .thenApply(isCleared -> isCleared ? beforeTail : tail.sequenceNr());
   }
 
@@ -371,11 +370,10 @@ public final class KeyspaceReader implements AutoCloseable {
         .readTail(persistenceId, owner.head(), owner.deletedTo())
         .thenCompose(
             tail -> new LostBatches(reads).find(persistenceId, owner, tail, /* isWhole= */ false))
-        .exceptionallyCompose(
-            failure ->
-                DamageException.in(failure).isPresent()
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            DamageException.in(failure).isPresent()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** The stream's row in {@code streams}; empty if it has none. */
@@ -406,11 +404,10 @@ public final class KeyspaceReader implements AutoCloseable {
     return tables
         .copies()
         .read(Stream.ofNullable(batch.copy()).toList())
-        .thenApply(
-            found ->
-                found.values().stream()
-                    .map(copiesAtPlace -> copiesAtPlace.find(batch))
-                    .anyMatch(copy -> copy != null && CopyFormat.decode(copy, batch) != null));
+        .thenApply(found ->
+            found.values().stream()
+                .map(copiesAtPlace -> copiesAtPlace.find(batch))
+                .anyMatch(copy -> copy != null && CopyFormat.decode(copy, batch) != null));
   }
 
   /** All snapshots of the persistent actors in a range. */
@@ -435,26 +432,24 @@ public final class KeyspaceReader implements AutoCloseable {
   private CompletionStage<List<StoredSnapshot>> readSnapshots(String persistenceId, int limit) {
     return snapshots
         .find(persistenceId, SnapshotCriteria.between(0, Long.MAX_VALUE), limit)
-        .thenApply(
-            found ->
-                found.stream().map(one -> StoredSnapshot.of(persistenceId, one.key())).toList());
+        .thenApply(found ->
+            found.stream().map(one -> StoredSnapshot.of(persistenceId, one.key())).toList());
   }
 
   /** The timestamps of a persistent actor's snapshots in milliseconds, by sequence number. */
   public CompletionStage<NavigableMap<Long, Long>> readSnapshotTimes(String persistenceId) {
     return snapshots
         .find(persistenceId, SnapshotCriteria.between(0, Long.MAX_VALUE), Integer.MAX_VALUE)
-        .thenApply(
-            found -> {
-              NavigableMap<Long, Long> times = new TreeMap<>();
-              for (SnapshotsTable.Found one : found) {
-                Instant savedAt = one.key().savedAt();
-                if (savedAt != null) {
-                  times.putIfAbsent(one.key().sequenceNr(), savedAt.toEpochMilli());
-                }
-              }
-              return times;
-            });
+        .thenApply(found -> {
+          NavigableMap<Long, Long> times = new TreeMap<>();
+          for (SnapshotsTable.Found one : found) {
+            Instant savedAt = one.key().savedAt();
+            if (savedAt != null) {
+              times.putIfAbsent(one.key().sequenceNr(), savedAt.toEpochMilli());
+            }
+          }
+          return times;
+        });
   }
 
   /** Reads a snapshot, and tells whether it has all its parts and does not match its checksum. */
@@ -525,12 +520,11 @@ public final class KeyspaceReader implements AutoCloseable {
             "read the list of writers",
             WritersTable::listed)
         .all()
-        .thenApply(
-            rows ->
-                rows.stream()
-                    .flatMap(Optional::stream)
-                    .sorted(Comparator.comparingLong(row -> row.entry().number()))
-                    .toList());
+        .thenApply(rows ->
+            rows.stream()
+                .flatMap(Optional::stream)
+                .sorted(Comparator.comparingLong(row -> row.entry().number()))
+                .toList());
   }
 
   /** One page of the rows of a writer's log, from a position on. */

@@ -92,11 +92,10 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
   public List<Registration> readRegistrations() {
     return run(StoreLockTable.SCAN).stream()
         .filter(row -> !STATE.equals(row.getUuid("node_id")))
-        .map(
-            row ->
-                new Registration(
-                    requireNonNull(row.getUuid("writer_id"), "writer_id"),
-                    row.getInt("schema_version")))
+        .map(row ->
+            new Registration(
+                requireNonNull(row.getUuid("writer_id"), "writer_id"),
+                row.getInt("schema_version")))
         .toList();
   }
 

@@ -82,13 +82,12 @@ final class ActorSnapshots {
   private Optional<SnapshotRow> load(String id, long sequenceNr) {
     try {
       return node.reads()
-          .get(
-              keyspace ->
-                  node.snapshots()
-                      .load(
-                          id,
-                          SnapshotCriteria.between(sequenceNr, sequenceNr),
-                          CompletableFuture::completedFuture));
+          .get(keyspace ->
+              node.snapshots()
+                  .load(
+                      id,
+                      SnapshotCriteria.between(sequenceNr, sequenceNr),
+                      CompletableFuture::completedFuture));
     } catch (StorageException e) {
       if (DamageException.in(e).isEmpty()) {
         throw e;

@@ -246,14 +246,11 @@ final class EventRedaction {
   private Optional<Row> read(String id, long version) {
     Partitions partitions = reads.keyspace().partitions();
     return Stream.of(partitions.highestOf(version), partitions.lowestOf(version))
-        .flatMap(
-            partition ->
-                reads
-                    .get(
-                        keyspace ->
-                            rows.scan(EventsTable.SCAN_PARTITION, id, partition, version, version)
-                                .all())
-                    .stream())
+        .flatMap(partition ->
+            reads
+                .get(keyspace ->
+                    rows.scan(EventsTable.SCAN_PARTITION, id, partition, version, version).all())
+                .stream())
         .findFirst();
   }
 }

@@ -98,10 +98,9 @@ public final class RedactCommand extends KeyspaceCommand {
       Plan after = search.apply(node.node());
       after
           .changes()
-          .forEach(
-              left ->
-                  remedies.putIfAbsent(
-                      left.place(), "the change had no effect; run `holdfast verify`"));
+          .forEach(left ->
+              remedies.putIfAbsent(
+                  left.place(), "the change had no effect; run `holdfast verify`"));
       var made = changes.stream().filter(change -> !remedies.containsKey(change.place())).toList();
       remedies.putAll(after.remedies());
       return RedactionReport.of(/* applied= */ true, made, remedies, after.encrypted(), secret);

@@ -32,10 +32,8 @@ record RedactionReport(
             .map(one -> new Changed(secret.removeFrom(one.place()), one.action()))
             .toList(),
         remedies.entrySet().stream()
-            .map(
-                one ->
-                    new Remaining(
-                        secret.removeFrom(one.getKey()), secret.removeFrom(one.getValue())))
+            .map(one ->
+                new Remaining(secret.removeFrom(one.getKey()), secret.removeFrom(one.getValue())))
             .toList(),
         encrypted);
   }

@@ -155,18 +155,17 @@ final class Search {
   private void checkCopies(Row row, Supplier<String> place) {
     for (String column : List.of("copies", "lane_copies")) {
       requireNonNull(row.getMap(column, Long.class, ByteBuffer.class))
-          .forEach(
-              (key, copy) -> {
-                if (secret.isIn(copy)) {
-                  String cell = "%s[%s]".formatted(column, key);
-                  var removal =
-                      new TableStatement(
-                          "UPDATE %s.event_copies USING TIMESTAMP 2 SET "
-                              + cell
-                              + " = 0x WHERE writer_id = ? AND bucket = ? AND position = ?");
-                  planWrite(Plan.Kind.COPY, place.get() + " " + cell, removal, row);
-                }
-              });
+          .forEach((key, copy) -> {
+            if (secret.isIn(copy)) {
+              String cell = "%s[%s]".formatted(column, key);
+              var removal =
+                  new TableStatement(
+                      "UPDATE %s.event_copies USING TIMESTAMP 2 SET "
+                          + cell
+                          + " = 0x WHERE writer_id = ? AND bucket = ? AND position = ?");
+              planWrite(Plan.Kind.COPY, place.get() + " " + cell, removal, row);
+            }
+          });
     }
   }
 
@@ -178,10 +177,9 @@ final class Search {
           Plan.Kind.SNAPSHOT,
           place.get(),
           node ->
-              node.change(
-                  () ->
-                      node.storage()
-                          .with(tables -> tables.streamSnapshots().deleteEndingBy(id, version))));
+              node.change(() ->
+                  node.storage()
+                      .with(tables -> tables.streamSnapshots().deleteEndingBy(id, version))));
     }
   }
 

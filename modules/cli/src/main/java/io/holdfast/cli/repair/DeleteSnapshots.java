@@ -31,12 +31,11 @@ record DeleteSnapshots(
 
   @Override
   public String change() {
-    return kept.map(
-            snapshot ->
-                "delete the snapshots after event %s%s"
-                    .formatted(
-                        snapshot.sequenceNr(),
-                        findingsBeforeKept().isEmpty() ? "" : ", and the changed ones before it"))
+    return kept.map(snapshot ->
+            "delete the snapshots after event %s%s"
+                .formatted(
+                    snapshot.sequenceNr(),
+                    findingsBeforeKept().isEmpty() ? "" : ", and the changed ones before it"))
         .orElse("delete all snapshots, so that the actor recovers from its events");
   }
 
@@ -86,12 +85,11 @@ record DeleteSnapshots(
   /** The sequence number of the snapshot that the actor would recover from, or {@link #NONE}. */
   private static long loadLatest(WritingNode node, String persistenceId, long upTo) {
     // change() also serves reads: it limits the rate, retries, and waits for the answer.
-    return node.change(
-        () ->
-            node.snapshots()
-                .load(
-                    persistenceId,
-                    SnapshotCriteria.between(0, upTo),
-                    row -> completedFuture(row.map(SnapshotRow::sequenceNr).orElse(NONE))));
+    return node.change(() ->
+        node.snapshots()
+            .load(
+                persistenceId,
+                SnapshotCriteria.between(0, upTo),
+                row -> completedFuture(row.map(SnapshotRow::sequenceNr).orElse(NONE))));
   }
 }

@@ -97,16 +97,15 @@ record GiveUpEvents(
   private static Optional<LoggedBatch> entryOf(Lost lost) {
     LogEntry batch = lost.batch();
     return lost.logged()
-        .map(
-            place ->
-                new LoggedBatch(
-                    lost.writer(),
-                    place.position(),
-                    place.index(),
-                    batch.persistenceId(),
-                    batch.firstSequenceNr(),
-                    batch.lastSequenceNr(),
-                    batch.epoch()));
+        .map(place ->
+            new LoggedBatch(
+                lost.writer(),
+                place.position(),
+                place.index(),
+                batch.persistenceId(),
+                batch.firstSequenceNr(),
+                batch.lastSequenceNr(),
+                batch.epoch()));
   }
 
   @Override

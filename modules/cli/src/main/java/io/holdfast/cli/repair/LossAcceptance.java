@@ -173,11 +173,10 @@ final class LossAcceptance {
     fillFrom(claimed.highestSequenceNr() + 1);
     // Every node reads the record again and again, so it keeps only the streams that nodes named.
     node.reads()
-        .get(
-            keyspace ->
-                recorded.isEmpty()
-                    ? keyspace.damage().remove(loss::equals)
-                    : keyspace.damage().accept(id, claimed.epoch()));
+        .get(keyspace ->
+            recorded.isEmpty()
+                ? keyspace.damage().remove(loss::equals)
+                : keyspace.damage().accept(id, claimed.epoch()));
     return Math.max(lostTo, claimed.highestSequenceNr());
   }
 

@@ -95,16 +95,15 @@ abstract class LossCommand extends KeyspaceCommand {
     List<EventRow> events = givenUp.values().stream().flatMap(List::stream).toList();
     RemainingParts parts = RemainingParts.find(node.reads(), runner, events);
     List<Accepted> results = new ArrayList<>();
-    givenUp.forEach(
-        (loss, own) -> {
-          List<String> others = parts.beside(loss.id, own);
-          if (!others.isEmpty()) {
-            tell(
-                "Stream '%s' has lost its part of a transaction. The other parts stay in '%s', so correct these streams"
-                    .formatted(loss.id, String.join("', '", others)));
-          }
-          results.add(new Accepted(loss.id, loss.apply(), others));
-        });
+    givenUp.forEach((loss, own) -> {
+      List<String> others = parts.beside(loss.id, own);
+      if (!others.isEmpty()) {
+        tell(
+            "Stream '%s' has lost its part of a transaction. The other parts stay in '%s', so correct these streams"
+                .formatted(loss.id, String.join("', '", others)));
+      }
+      results.add(new Accepted(loss.id, loss.apply(), others));
+    });
     return results;
   }
 

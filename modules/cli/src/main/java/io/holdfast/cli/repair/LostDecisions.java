@@ -132,9 +132,8 @@ final class LostDecisions {
             judge(
                 page.stream()
                     .filter(row -> row.sequenceNr() == row.batchLastSequenceNr())
-                    .filter(
-                        row ->
-                            row.transaction() != null && transactions.contains(row.transaction()))
+                    .filter(row ->
+                        row.transaction() != null && transactions.contains(row.transaction()))
                     .toList()));
   }
 
@@ -158,9 +157,8 @@ final class LostDecisions {
                 Collectors.groupingBy(
                     UncommittedPart::transaction, TreeMap::new, Collectors.toList()));
     open.values()
-        .removeIf(
-            parts ->
-                !isTableLost && parts.stream().noneMatch(part -> part.answer() == Answer.LOST));
+        .removeIf(parts ->
+            !isTableLost && parts.stream().noneMatch(part -> part.answer() == Answer.LOST));
     return open;
   }
 

@@ -40,11 +40,10 @@ final class RemainingParts {
 
   private static Stream<UUID> transactionsOf(Collection<EventRow> events) {
     return events.stream()
-        .flatMap(
-            event ->
-                event.content() instanceof EventRow.StreamEvent stream
-                    ? Stream.ofNullable(stream.transaction())
-                    : Stream.empty());
+        .flatMap(event ->
+            event.content() instanceof EventRow.StreamEvent stream
+                ? Stream.ofNullable(stream.transaction())
+                : Stream.empty());
   }
 
   private void add(StoredEvent row) {

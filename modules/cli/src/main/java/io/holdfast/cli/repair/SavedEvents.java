@@ -71,18 +71,16 @@ public final class SavedEvents {
     String id = event.persistenceId();
     long version = event.sequenceNr();
     return reads
-        .get(
-            keyspace ->
-                new RawRows(keyspace)
-                    .scan(EventsTable.SCAN_PARTITION, id, event.partitionNr(), version, version)
-                    .all())
+        .get(keyspace ->
+            new RawRows(keyspace)
+                .scan(EventsTable.SCAN_PARTITION, id, event.partitionNr(), version, version)
+                .all())
         .stream()
         .findFirst()
         .flatMap(row -> EventRows.read(id, row))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "Nothing was changed, since stream '%s' was used meanwhile. Run the command again."
-                        .formatted(id)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "Nothing was changed, since stream '%s' was used meanwhile. Run the command again."
+                    .formatted(id)));
   }
 }

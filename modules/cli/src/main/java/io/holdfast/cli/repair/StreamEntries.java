@@ -35,14 +35,11 @@ final class StreamEntries {
     LogReader.Batches collect =
         (row, decided) ->
             row.entries()
-                .forEach(
-                    (index, entry) -> {
-                      if (!entry.isState() && streams.contains(entry.persistenceId())) {
-                        found
-                            .of(entry.persistenceId())
-                            .put(LoggedBatch.of(row, index, entry), entry);
-                      }
-                    });
+                .forEach((index, entry) -> {
+                  if (!entry.isState() && streams.contains(entry.persistenceId())) {
+                    found.of(entry.persistenceId()).put(LoggedBatch.of(row, index, entry), entry);
+                  }
+                });
     runner.run(
         new Pass(
             "Writer logs",

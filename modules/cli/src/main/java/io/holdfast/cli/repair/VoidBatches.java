@@ -134,12 +134,11 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
 
   private static LogRow withVoids(LogRow row, Map<Long, Set<Integer>> more) {
     Map<Long, Set<Integer>> voided = new TreeMap<>(row.voided());
-    more.forEach(
-        (position, entries) -> {
-          Set<Integer> all = new TreeSet<>(entries);
-          all.addAll(voided.getOrDefault(position, Set.of()));
-          voided.put(position, all);
-        });
+    more.forEach((position, entries) -> {
+      Set<Integer> all = new TreeSet<>(entries);
+      all.addAll(voided.getOrDefault(position, Set.of()));
+      voided.put(position, all);
+    });
     return new LogRow(
         row.position(),
         row.entries(),

@@ -116,10 +116,9 @@ final class BackupScan {
           .ifPresent(loss -> losses.put(cut.id(), loss));
     }
     Set<LoggedBatch> voids = new HashSet<>(entries);
-    voids.removeIf(
-        it ->
-            !requireNonNull(byId.get(it.persistenceId()))
-                .voids(it.firstSequenceNr(), it.lastSequenceNr(), it.epoch()));
+    voids.removeIf(it ->
+        !requireNonNull(byId.get(it.persistenceId()))
+            .voids(it.firstSequenceNr(), it.lastSequenceNr(), it.epoch()));
     Set<UUID> unlisted = logs.writers();
     clocks.forEach(clock -> unlisted.remove(clock.id()));
     return new CutPlan(
@@ -158,12 +157,11 @@ final class BackupScan {
     streams
         .row(found)
         .filter(row -> row.taken() != Age.OLD || row.changed() != Age.OLD)
-        .ifPresent(
-            row -> {
-              long changedMicros = Math.max(row.owner().epoch(), found.getLong("changed"));
-              tables.requireLoaded(changedMicros, "a change of stream '%s'".formatted(id));
-              suspect(id, 0);
-            });
+        .ifPresent(row -> {
+          long changedMicros = Math.max(row.owner().epoch(), found.getLong("changed"));
+          tables.requireLoaded(changedMicros, "a change of stream '%s'".formatted(id));
+          suspect(id, 0);
+        });
   }
 
   /** A part that another batch follows was committed before that one was sent. */
@@ -190,12 +188,11 @@ final class BackupScan {
     }
     streams
         .outcomes(lastRows.values().stream().filter(row -> row.transaction() != null).toList())
-        .forEach(
-            (part, outcome) -> {
-              if (outcome != Outcome.COMMITTED_LONG_BEFORE) {
-                suspect(part.persistenceId(), part.sequenceNr());
-              }
-            });
+        .forEach((part, outcome) -> {
+          if (outcome != Outcome.COMMITTED_LONG_BEFORE) {
+            suspect(part.persistenceId(), part.sequenceNr());
+          }
+        });
   }
 
   private void checkSnapshot(StoredSnapshot snapshot) {

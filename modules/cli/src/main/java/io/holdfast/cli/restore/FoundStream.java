@@ -88,19 +88,18 @@ record FoundStream(
   FoundStream withoutLateAge() {
     List<Batch> earlier =
         batches.stream()
-            .map(
-                it ->
-                    new Batch(
-                        it.first(),
-                        it.last(),
-                        it.epoch(),
-                        it.isWhole(),
-                        it.endsPartition(),
-                        it.age() == Age.LATE ? Age.RECENT : it.age(),
-                        it.isTimed(),
-                        it.part(),
-                        it.eventIds(),
-                        it.causes()))
+            .map(it ->
+                new Batch(
+                    it.first(),
+                    it.last(),
+                    it.epoch(),
+                    it.isWhole(),
+                    it.endsPartition(),
+                    it.age() == Age.LATE ? Age.RECENT : it.age(),
+                    it.isTimed(),
+                    it.part(),
+                    it.eventIds(),
+                    it.causes()))
             .toList();
     return new FoundStream(id, row, earlier, logged, snapshots);
   }

@@ -52,15 +52,14 @@ public record LoadedTables(Reads reads, long createdMicros) {
   /** The same for a row with JSON. */
   <T> Optional<T> newSetting(String name, Class<T> type) {
     return newSetting(name)
-        .map(
-            json -> {
-              try {
-                return Json.MAPPER.readValue(json, type);
-              } catch (JsonProcessingException e) {
-                throw new IllegalStateException(
-                    "the row %s of the table settings is damaged: %s".formatted(name, json), e);
-              }
-            });
+        .map(json -> {
+          try {
+            return Json.MAPPER.readValue(json, type);
+          } catch (JsonProcessingException e) {
+            throw new IllegalStateException(
+                "the row %s of the table settings is damaged: %s".formatted(name, json), e);
+          }
+        });
   }
 
   /** Throws unless something happened before the tables were created. */

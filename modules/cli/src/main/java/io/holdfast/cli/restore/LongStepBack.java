@@ -128,10 +128,9 @@ record LongStepBack(Reads reads, PassRunner runner) {
                   process,
                   step ->
                       Optional.ofNullable(metadataOf(step).causationId())
-                          .map(
-                              cause ->
-                                  managersByCause.computeIfAbsent(
-                                      cause, any -> ConcurrentHashMap.newKeySet()))
+                          .map(cause ->
+                              managersByCause.computeIfAbsent(
+                                  cause, any -> ConcurrentHashMap.newKeySet()))
                           .ifPresent(all -> all.add(manager)));
         };
     if (!processes.isEmpty()) {

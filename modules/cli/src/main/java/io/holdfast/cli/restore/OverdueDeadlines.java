@@ -101,11 +101,10 @@ record OverdueDeadlines(Reads reads, Instant now) {
     Open open = new Open();
     reads
         .owner(process)
-        .ifPresent(
-            row -> {
-              long last = reads.get(keyspace -> keyspace.readHighestSequenceNr(process, row));
-              new StoredRows(reads).forEach(process, row.deletedTo() + 1, last, open::add);
-            });
+        .ifPresent(row -> {
+          long last = reads.get(keyspace -> keyspace.readHighestSequenceNr(process, row));
+          new StoredRows(reads).forEach(process, row.deletedTo() + 1, last, open::add);
+        });
     return open.count();
   }
 }

@@ -79,12 +79,11 @@ record ReturnReport(
     }
     subscriptions.forEach(
         (name, task) -> out.println(Printable.of("  Subscription '%s': %s".formatted(name, task))));
-    overdueDeadlines.forEach(
-        (manager, count) ->
-            out.println(
-                Printable.of(
-                    "  Process manager '%s' has %s, which will fire at the start. Check what they would do."
-                        .formatted(manager, Plural.of(count, "overdue deadline")))));
+    overdueDeadlines.forEach((manager, count) ->
+        out.println(
+            Printable.of(
+                "  Process manager '%s' has %s, which will fire at the start. Check what they would do."
+                    .formatted(manager, Plural.of(count, "overdue deadline")))));
     if (!removed.files().isEmpty()) {
       out.println(
           "  To keep removed events, such as payments, store them with `holdfast stream import` before any node starts.");

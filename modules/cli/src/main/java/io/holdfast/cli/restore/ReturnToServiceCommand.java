@@ -206,11 +206,10 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
     SortedMap<String, Long> actors = new MissingSnapshots(reads).find(runner);
     actors.entrySet().stream()
         .limit(MAX_SHOWN_DOUBTS)
-        .forEach(
-            it ->
-                tell(
-                    "Actor '%s' has deleted its events up to %s, and no snapshot covers them"
-                        .formatted(Printable.of(it.getKey()), it.getValue())));
+        .forEach(it ->
+            tell(
+                "Actor '%s' has deleted its events up to %s, and no snapshot covers them"
+                    .formatted(Printable.of(it.getKey()), it.getValue())));
     if (!actors.isEmpty()) {
       tell(
           "Warning: %s would recover only a part of the state. Check that the table snapshots is loaded."

@@ -76,23 +76,20 @@ record StreamReads(Reads reads, Timeline timeline, LoadedTables tables) {
   Optional<FoundStream.Row> row(Row row) {
     return StoredStream.of(row)
         .owner()
-        .map(
-            owner -> {
-              Age created =
-                  requireNonNull(row.getSet("births", TupleValue.class)).stream()
-                      .map(
-                          birth ->
-                              timeline.byWriter(
-                                  requireNonNull(birth.getUuid(0)), birth.getLong(1) / 1_000))
-                      .min(Comparator.naturalOrder())
-                      .orElse(Age.OLD);
-              return new FoundStream.Row(
-                  owner,
-                  created,
-                  timeline.byWriter(owner.owner(), owner.epoch() / 1_000),
-                  timeline.of(row.getLong("changed") / 1_000),
-                  /* isCut= */ owner.epoch() == tables.createdMicros());
-            });
+        .map(owner -> {
+          Age created =
+              requireNonNull(row.getSet("births", TupleValue.class)).stream()
+                  .map(birth ->
+                      timeline.byWriter(requireNonNull(birth.getUuid(0)), birth.getLong(1) / 1_000))
+                  .min(Comparator.naturalOrder())
+                  .orElse(Age.OLD);
+          return new FoundStream.Row(
+              owner,
+              created,
+              timeline.byWriter(owner.owner(), owner.epoch() / 1_000),
+              timeline.of(row.getLong("changed") / 1_000),
+              /* isCut= */ owner.epoch() == tables.createdMicros());
+        });
   }
 
   Age ageOf(StoredSnapshot snapshot) {
@@ -111,9 +108,8 @@ record StreamReads(Reads reads, Timeline timeline, LoadedTables tables) {
           .getAll(
               parts.subList(from, Math.min(parts.size(), from + PARALLEL_READS)),
               (keyspace, part) -> rows.scan(select, requireNonNull(part.transaction())).all())
-          .forEach(
-              (part, found) ->
-                  outcomes.put(part, found.isEmpty() ? undecided(part) : outcome(found.get(0))));
+          .forEach((part, found) ->
+              outcomes.put(part, found.isEmpty() ? undecided(part) : outcome(found.get(0))));
     }
     return outcomes;
   }
@@ -231,23 +227,22 @@ record StreamReads(Reads reads, Timeline timeline, LoadedTables tables) {
                   .filter(row -> row.transaction() != null)
                   .toList());
       return runs.stream()
-          .map(
-              run -> {
-                StoredEvent row = run.last.stored();
-                return new Batch(
-                    run.first,
-                    row.sequenceNr(),
-                    row.epoch(),
-                    /* isWhole= */ row.sequenceNr() == row.batchLastSequenceNr(),
-                    /* endsPartition= */ reads.keyspace().partitions().after(row.sequenceNr())
-                        > row.partitionNr(),
-                    run.last.age(),
-                    run.last.isTimed(),
-                    Optional.ofNullable(outcomes.get(row))
-                        .map(it -> new Part(requireNonNull(row.transaction()), it)),
-                    Set.copyOf(run.ids),
-                    Set.copyOf(run.causes));
-              })
+          .map(run -> {
+            StoredEvent row = run.last.stored();
+            return new Batch(
+                run.first,
+                row.sequenceNr(),
+                row.epoch(),
+                /* isWhole= */ row.sequenceNr() == row.batchLastSequenceNr(),
+                /* endsPartition= */ reads.keyspace().partitions().after(row.sequenceNr())
+                    > row.partitionNr(),
+                run.last.age(),
+                run.last.isTimed(),
+                Optional.ofNullable(outcomes.get(row))
+                    .map(it -> new Part(requireNonNull(row.transaction()), it)),
+                Set.copyOf(run.ids),
+                Set.copyOf(run.causes));
+          })
           .toList();
     }
   }

@@ -25,9 +25,8 @@ import java.util.TreeMap;
 record SubscriptionResets(Reads reads) {
   List<String> names() {
     return reads.get(KeyspaceReader::readSubscriptions).entrySet().stream()
-        .filter(
-            row ->
-                Retirement.in(row.getValue().build()).filter(Retirement::needsNoEvents).isEmpty())
+        .filter(row ->
+            Retirement.in(row.getValue().build()).filter(Retirement::needsNoEvents).isEmpty())
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -50,10 +49,9 @@ record SubscriptionResets(Reads reads) {
 
   private boolean hasTrimmedLogs() {
     return reads.get(KeyspaceReader::readWriters).stream()
-        .anyMatch(
-            writer ->
-                reads.get(keyspace -> keyspace.readLogBegin(writer.id())).position()
-                    > LogRow.FIRST_POSITION);
+        .anyMatch(writer ->
+            reads.get(keyspace -> keyspace.readLogBegin(writer.id())).position()
+                > LogRow.FIRST_POSITION);
   }
 
   private Optional<String> reset(SubscriptionStore store, String name, FeedOffset beginning) {

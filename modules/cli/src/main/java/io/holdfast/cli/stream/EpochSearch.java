@@ -63,12 +63,11 @@ final class EpochSearch {
   private StoredEvent read(long sequenceNr) {
     return read(sequenceNr, sequenceNr).stream()
         .findFirst()
-        .orElseThrow(
-            () ->
-                new DamageException(
-                    streamId,
-                    "Event %s of '%s' has no row. If the stream's first events are not being deleted just now, look for damage with: holdfast verify"
-                        .formatted(sequenceNr, streamId)));
+        .orElseThrow(() ->
+            new DamageException(
+                streamId,
+                "Event %s of '%s' has no row. If the stream's first events are not being deleted just now, look for damage with: holdfast verify"
+                    .formatted(sequenceNr, streamId)));
   }
 
   private List<StoredEvent> read(long from, long to) {

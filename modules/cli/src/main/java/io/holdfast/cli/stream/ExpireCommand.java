@@ -174,16 +174,15 @@ final class ExpireCommand extends KeyspaceCommand {
           "If idle streams hold unique keys, these stay taken. Free them with UniqueKeys.release (docs/guide/unique-keys.md).");
     }
     plan.neededStreams()
-        .forEach(
-            (name, streams) ->
-                tell(
-                    "Subscription '%s' has unhandled or parked events in %s%s."
-                        .formatted(
-                            name,
-                            Plural.of(streams, "stream"),
-                            spares
-                                ? ""
-                                : ", and would miss them. Add --spare-unhandled to keep them")));
+        .forEach((name, streams) ->
+            tell(
+                "Subscription '%s' has unhandled or parked events in %s%s."
+                    .formatted(
+                        name,
+                        Plural.of(streams, "stream"),
+                        spares
+                            ? ""
+                            : ", and would miss them. Add --spare-unhandled to keep them")));
   }
 
   private static ExpiryProgress sumsOf(List<Deletion> deletions) {

@@ -74,11 +74,10 @@ record ExpiryDeletions(List<Deletion> planned, int perSecond, Consumer<String> t
   static boolean deleteAsOwner(WritingNode node, Deletion due) {
     String id = due.streamId();
     RecoveredStream after =
-        node.change(
-            () ->
-                node.writer()
-                    .recover(id)
-                    .thenCompose(owned -> node.writer().change(id, stream -> decide(due, stream))));
+        node.change(() ->
+            node.writer()
+                .recover(id)
+                .thenCompose(owned -> node.writer().change(id, stream -> decide(due, stream))));
     return after.deletedTo() >= due.toVersion();
   }
 

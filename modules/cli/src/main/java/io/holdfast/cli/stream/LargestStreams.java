@@ -44,12 +44,11 @@ final class LargestStreams {
             (keyspace, stream) ->
                 keyspace.readHighestSequenceNr(
                     stream.persistenceId(), stream.owner().orElseThrow()))
-        .forEach(
-            (stream, version) -> {
-              long events = version - stream.owner().orElseThrow().deletedTo();
-              if (events > 0) {
-                ranking.add(new Ranked(stream.persistenceId(), events, version));
-              }
-            });
+        .forEach((stream, version) -> {
+          long events = version - stream.owner().orElseThrow().deletedTo();
+          if (events > 0) {
+            ranking.add(new Ranked(stream.persistenceId(), events, version));
+          }
+        });
   }
 }

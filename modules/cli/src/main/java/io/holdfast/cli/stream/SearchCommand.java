@@ -95,11 +95,10 @@ public final class SearchCommand extends KeyspaceCommand {
     try (LocalNode node = LocalNode.startReadOnly(keyspace)) {
       SearchPage<EventRow> page = printPage(node, query);
       page.scanReason()
-          .ifPresent(
-              reason ->
-                  tell(
-                      "Reading all streams, because %s. Events come stream by stream."
-                          .formatted(reason)));
+          .ifPresent(reason ->
+              tell(
+                  "Reading all streams, because %s. Events come stream by stream."
+                      .formatted(reason)));
       long toldNanos = System.nanoTime() - PROGRESS_INTERVAL.toNanos();
       while (page.continueFrom().isPresent()) {
         if (System.nanoTime() - toldNanos >= PROGRESS_INTERVAL.toNanos()) {

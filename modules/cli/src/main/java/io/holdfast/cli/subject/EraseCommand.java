@@ -42,10 +42,9 @@ public final class EraseCommand extends KeyspaceCommand {
   protected int run(KeyspaceReader keyspace) {
     for (String subject : subjects) {
       StoredKey.problem(subject)
-          .ifPresent(
-              problem -> {
-                throw new IllegalArgumentException(problem);
-              });
+          .ifPresent(problem -> {
+            throw new IllegalArgumentException(problem);
+          });
     }
     confirmation.require(
         "Nobody will ever read the payloads again that are encrypted for these subjects: %s."

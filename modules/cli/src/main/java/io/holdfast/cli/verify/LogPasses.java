@@ -81,12 +81,11 @@ final class LogPasses {
   /** Collects the batches that were logged since the last call. {@link UnloggedPass} needs them. */
   void collectLatest() {
     LogEnds.read(reads)
-        .forEach(
-            (writer, end) -> {
-              long from = collectedTo.getOrDefault(writer, LogRow.FIRST_POSITION);
-              Part.of(writer, from, end).forEach(this::collectPart);
-              collectedTo.put(writer, end);
-            });
+        .forEach((writer, end) -> {
+          long from = collectedTo.getOrDefault(writer, LogRow.FIRST_POSITION);
+          Part.of(writer, from, end).forEach(this::collectPart);
+          collectedTo.put(writer, end);
+        });
   }
 
   /** Finds logged batches that have no rows. */

@@ -74,14 +74,13 @@ public record Report(
     Map<FindingKind, List<Finding>> kinds =
         findings.stream()
             .collect(Collectors.groupingBy(Finding::kind, TreeMap::new, Collectors.toList()));
-    kinds.forEach(
-        (kind, found) -> {
-          out.printf("%s (%s)%n", kind, kind.level);
-          found.forEach(finding -> out.println("  " + Printable.of(finding.toString())));
-          out.println("  Means: " + kind.meaning);
-          out.println("  To do: " + kind.remedy(keyspace));
-          out.println();
-        });
+    kinds.forEach((kind, found) -> {
+      out.printf("%s (%s)%n", kind, kind.level);
+      found.forEach(finding -> out.println("  " + Printable.of(finding.toString())));
+      out.println("  Means: " + kind.meaning);
+      out.println("  To do: " + kind.remedy(keyspace));
+      out.println();
+    });
   }
 
   private String summary() {

@@ -46,26 +46,24 @@ final class SubscriptionPass {
     List<Place> places = new ArrayList<>();
     reads
         .get(KeyspaceReader::readSubscriptions)
-        .forEach(
-            (name, subscription) -> {
-              for (int instance = 0; instance < subscription.instances(); instance++) {
-                places.add(new Place(name, instance, offset(name, subscription, instance)));
-              }
-            });
+        .forEach((name, subscription) -> {
+          for (int instance = 0; instance < subscription.instances(); instance++) {
+            places.add(new Place(name, instance, offset(name, subscription, instance)));
+          }
+        });
     if (places.isEmpty()) {
       return List.of();
     }
     Logs logs = new Logs(reads.get(KeyspaceReader::readWriters));
     return places.stream()
         .filter(place -> logs.endBefore(place.offset()))
-        .map(
-            place ->
-                new Finding(
-                    FindingKind.OFFSET_BEYOND_LOG,
-                    place.subscription(),
-                    0,
-                    0,
-                    "instance %s at %s".formatted(place.instance(), place.offset())))
+        .map(place ->
+            new Finding(
+                FindingKind.OFFSET_BEYOND_LOG,
+                place.subscription(),
+                0,
+                0,
+                "instance %s at %s".formatted(place.instance(), place.offset())))
         .toList();
   }
 

@@ -44,9 +44,8 @@ public record UncommittedPart(StoredEvent row, Answer answer) {
     Optional<Decision> stored =
         reads.get(keyspace -> keyspace.tails().readDecision(requireNonNull(part.transaction())));
     return ifUndecided
-        .filter(
-            answer ->
-                stored.isEmpty() || (stored.get() == Decision.ABORT && ofNodes == Answer.COMMITTED))
+        .filter(answer ->
+            stored.isEmpty() || (stored.get() == Decision.ABORT && ofNodes == Answer.COMMITTED))
         .map(answer -> new UncommittedPart(part, answer));
   }
 
@@ -74,11 +73,8 @@ public record UncommittedPart(StoredEvent row, Answer answer) {
     long sequenceNr = isSettled ? last : last + 1;
     long partitionNr = isSettled ? part.partitionNr() : reads.keyspace().partitions().after(last);
     return reads
-        .get(
-            keyspace ->
-                keyspace
-                    .scanEvents(part.persistenceId(), partitionNr, sequenceNr, sequenceNr)
-                    .all())
+        .get(keyspace ->
+            keyspace.scanEvents(part.persistenceId(), partitionNr, sequenceNr, sequenceNr).all())
         .stream()
         .anyMatch(row -> row.epoch() == part.epoch());
   }

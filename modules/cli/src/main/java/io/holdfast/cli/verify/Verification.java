@@ -168,15 +168,14 @@ public final class Verification {
   }
 
   private void save(Checkpoint.State state) {
-    checkpoint.ifPresent(
-        file -> {
-          BitSet doneParts;
-          // The runner's threads add finished parts under this lock.
-          synchronized (state.done()) {
-            doneParts = (BitSet) state.done().clone();
-          }
-          file.save(new Checkpoint.State(state.knowledge(), state.pass(), doneParts));
-          savedNanos = System.nanoTime();
-        });
+    checkpoint.ifPresent(file -> {
+      BitSet doneParts;
+      // The runner's threads add finished parts under this lock.
+      synchronized (state.done()) {
+        doneParts = (BitSet) state.done().clone();
+      }
+      file.save(new Checkpoint.State(state.knowledge(), state.pass(), doneParts));
+      savedNanos = System.nanoTime();
+    });
   }
 }

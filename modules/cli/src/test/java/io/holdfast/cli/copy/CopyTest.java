@@ -149,11 +149,10 @@ class CopyTest {
       assertThat(get(copy.store().getStreamVersion("Changed"))).isZero();
       assertThat(latestSnapshot("diary")).isEmpty();
       assertThat(get(copies.read("ann")))
-          .hasValueSatisfying(
-              erased -> {
-                assertThat(erased.isErased()).isTrue();
-                assertThat(erased.encrypted().isEmpty()).isTrue();
-              });
+          .hasValueSatisfying(erased -> {
+            assertThat(erased.isErased()).isTrue();
+            assertThat(erased.encrypted().isEmpty()).isTrue();
+          });
     }
   }
 

@@ -82,11 +82,9 @@ final class Account extends AbstractPersistentActor {
         .match(
             DeleteSnapshots.class,
             delete ->
-                later(
-                    () ->
-                        deleteSnapshots(
-                            SnapshotSelectionCriteria.create(
-                                delete.toSequenceNr(), Long.MAX_VALUE))))
+                later(() ->
+                    deleteSnapshots(
+                        SnapshotSelectionCriteria.create(delete.toSequenceNr(), Long.MAX_VALUE))))
         .match(Read.class, read -> later(this::answer))
         .match(SaveSnapshotSuccess.class, saved -> answer())
         .match(DeleteMessagesSuccess.class, deleted -> answer())

@@ -88,10 +88,9 @@ class PeerHistoriesTest {
               .formatted(keyspace);
       await()
           .pollDelay(Duration.ZERO)
-          .until(
-              () ->
-                  CASSANDRA.session().execute(progress, id).all().stream()
-                      .anyMatch(row -> row.getLong(0) >= sequenceNr));
+          .until(() ->
+              CASSANDRA.session().execute(progress, id).all().stream()
+                  .anyMatch(row -> row.getLong(0) >= sequenceNr));
     }
   }
 
@@ -235,13 +234,11 @@ class PeerHistoriesTest {
       }
     }
     await()
-        .untilAsserted(
-            () ->
-                histories.forEach(
-                    history ->
-                        assertThat(history.tagged)
-                            .as("%s in round %s of %s", history.id, round, plugin)
-                            .isSubsetOf(handled.of(history.id))));
+        .untilAsserted(() ->
+            histories.forEach(history ->
+                assertThat(history.tagged)
+                    .as("%s in round %s of %s", history.id, round, plugin)
+                    .isSubsetOf(handled.of(history.id))));
     for (AccountHistory history : histories) {
       history.endRound(round, plugin);
     }

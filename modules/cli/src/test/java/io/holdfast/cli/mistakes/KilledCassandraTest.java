@@ -91,12 +91,11 @@ class KilledCassandraTest {
     var unused =
         node.store()
             .append(AppendEventInput.of(stream, "Counted", "one"))
-            .thenRun(
-                () -> {
-                  acknowledged.incrementAndGet();
-                  if (cassandra.isRunning()) {
-                    appendUntilDeath(node, stream, acknowledged, cassandra);
-                  }
-                });
+            .thenRun(() -> {
+              acknowledged.incrementAndGet();
+              if (cassandra.isRunning()) {
+                appendUntilDeath(node, stream, acknowledged, cassandra);
+              }
+            });
   }
 }

@@ -215,11 +215,10 @@ class RandomLossesTest {
         get(
             accounts
                 .handle(stream, amount)
-                .exceptionally(
-                    refused -> {
-                      lastRefusal.set(refused);
-                      return null;
-                    }));
+                .exceptionally(refused -> {
+                  lastRefusal.set(refused);
+                  return null;
+                }));
     if (decided != null) {
       acknowledge(stream, decided.version(), amount);
       int sum = eventsOf(stream).values().stream().mapToInt(Integer::intValue).sum();

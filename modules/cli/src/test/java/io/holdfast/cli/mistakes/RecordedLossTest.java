@@ -42,10 +42,8 @@ class RecordedLossTest {
   }
 
   private void load(List<String> rows) {
-    rows.forEach(
-        row ->
-            scene.execute(
-                "INSERT INTO KS.events JSON ? DEFAULT UNSET USING TIMESTAMP " + epoch, row));
+    rows.forEach(row ->
+        scene.execute("INSERT INTO KS.events JSON ? DEFAULT UNSET USING TIMESTAMP " + epoch, row));
   }
 
   @Test

@@ -54,14 +54,12 @@ final class Scene {
   void awaitCopy(String stream, long lastVersion) {
     try (KeyspaceReader keyspace = tool.open()) {
       await()
-          .until(
-              () ->
-                  get(keyspace.scanCopies(TokenRange.part(0, 1)).all()).stream()
-                      .flatMap(List::stream)
-                      .anyMatch(
-                          batch ->
-                              batch.persistenceId().equals(stream)
-                                  && batch.lastSequenceNr() == lastVersion));
+          .until(() ->
+              get(keyspace.scanCopies(TokenRange.part(0, 1)).all()).stream()
+                  .flatMap(List::stream)
+                  .anyMatch(batch ->
+                      batch.persistenceId().equals(stream)
+                          && batch.lastSequenceNr() == lastVersion));
     }
   }
 

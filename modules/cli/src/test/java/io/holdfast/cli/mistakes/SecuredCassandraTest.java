@@ -139,10 +139,9 @@ class SecuredCassandraTest {
   void anUnknownAuthorityPointsToTheTrustStore() {
     try (Application node = start(TLS)) {
       await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> get(node.store().readStream("a")))
-                      .hasMessageContaining("is not ready, after"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> get(node.store().readStream("a")))
+                  .hasMessageContaining("is not ready, after"));
       assertThatThrownBy(() -> get(node.store().readStream("a")))
           .hasMessageContaining("truststore-path")
           .hasMessageNotContaining("contact-points");

@@ -31,11 +31,10 @@ class TruncatedTableTest {
       node.append("a", 2);
       scene.execute("TRUNCATE KS." + table);
       await()
-          .until(
-              () -> {
-                node.store().getStreamVersion("a"); // An idle node looks only once a minute.
-                return scene.rows("settings").toString().contains("truncated");
-              });
+          .until(() -> {
+            node.store().getStreamVersion("a"); // An idle node looks only once a minute.
+            return scene.rows("settings").toString().contains("truncated");
+          });
     }
     Scene.assertRefused(scene.start(), error);
 

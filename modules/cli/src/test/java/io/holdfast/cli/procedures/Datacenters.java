@@ -85,11 +85,10 @@ final class Datacenters implements AutoCloseable {
   void awaitBothUp() {
     for (EmbeddedCassandra node : cluster.nodes()) {
       await()
-          .until(
-              () ->
-                  ((List<?>) nodetool.get(node, "LiveNodes")).size() == 2
-                      && ((Map<?, ?>) nodetool.get(node, "TokenToEndpointMap")).size() == 2
-                      && ((List<?>) nodetool.get(node, "JoiningNodes")).isEmpty());
+          .until(() ->
+              ((List<?>) nodetool.get(node, "LiveNodes")).size() == 2
+                  && ((Map<?, ?>) nodetool.get(node, "TokenToEndpointMap")).size() == 2
+                  && ((List<?>) nodetool.get(node, "JoiningNodes")).isEmpty());
     }
   }
 
@@ -157,18 +156,18 @@ final class Datacenters implements AutoCloseable {
   /** The configuration of Holdfast's nodes in a data centre, as HOCON. */
   static String config(EmbeddedCassandra site, String role) {
     return """
-        datastax-java-driver {
-          basic.contact-points = ["%s"]
-          basic.load-balancing-policy.local-datacenter = %s
-          advanced.auth-provider { class = PlainTextAuthProvider, username = %s, password = %s }
-        }
-        holdfast {
-          cassandra { keyspace = shop, partition-size = 10 }
-          cassandra.schema.create = %s
-          cassandra.schema.replication { class = NetworkTopologyStrategy, replication_factor = 1 }
-          journal.max-batch-size = 10
-        }
-        """
+    datastax-java-driver {
+      basic.contact-points = ["%s"]
+      basic.load-balancing-policy.local-datacenter = %s
+      advanced.auth-provider { class = PlainTextAuthProvider, username = %s, password = %s }
+    }
+    holdfast {
+      cassandra { keyspace = shop, partition-size = 10 }
+      cassandra.schema.create = %s
+      cassandra.schema.replication { class = NetworkTopologyStrategy, replication_factor = 1 }
+      journal.max-batch-size = 10
+    }
+    """
         .formatted(address(site), site.datacenter(), role, PASSWORD, role.equals(ADMINISTRATOR));
   }
 

@@ -174,21 +174,19 @@ class RedactTest {
         store.saveSnapshot(
             new StreamSnapshot<>("Ticket|1", "state", 1, 1, 2, new Seen(PASSWORD), null)));
     await()
-        .until(
-            () ->
-                execute("SELECT * FROM KS.parked_events").size() == 2
-                    && get(store.readStream("Triage.process|2")).events().size() == 1
-                    && get(store.readStream("Triage.process|1")).events().size() == 2);
+        .until(() ->
+            execute("SELECT * FROM KS.parked_events").size() == 2
+                && get(store.readStream("Triage.process|2")).events().size() == 1
+                && get(store.readStream("Triage.process|1")).events().size() == 2);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(tablesWith(PASSWORD))
-                    .containsExactly(
-                        "event_copies",
-                        "events",
-                        "parked_events",
-                        "stream_snapshots",
-                        "subscription_instances"));
+        .untilAsserted(() ->
+            assertThat(tablesWith(PASSWORD))
+                .containsExactly(
+                    "event_copies",
+                    "events",
+                    "parked_events",
+                    "stream_snapshots",
+                    "subscription_instances"));
   }
 
   private static String history(Application node) throws Exception {

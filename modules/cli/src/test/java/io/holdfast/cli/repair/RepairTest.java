@@ -110,18 +110,16 @@ class RepairTest {
             .until(
                 () ->
                     CASSANDRA.session().execute("SELECT * FROM " + table).all().stream()
-                        .filter(
-                            row ->
-                                row
-                                    .getMap("lane_copies", Long.class, ByteBuffer.class)
-                                    .values()
-                                    .stream()
-                                    .anyMatch(
-                                        copy ->
-                                            StandardCharsets.ISO_8859_1
-                                                .decode(copy)
-                                                .toString()
-                                                .contains("Stale")))
+                        .filter(row ->
+                            row
+                                .getMap("lane_copies", Long.class, ByteBuffer.class)
+                                .values()
+                                .stream()
+                                .anyMatch(copy ->
+                                    StandardCharsets.ISO_8859_1
+                                        .decode(copy)
+                                        .toString()
+                                        .contains("Stale")))
                         .toList(),
                 found -> !found.isEmpty());
     get(node.store().truncateStream("Stale", 2));

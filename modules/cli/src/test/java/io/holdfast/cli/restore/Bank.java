@@ -404,22 +404,19 @@ public final class Bank implements AutoCloseable {
       }
     }
     await()
-        .until(
-            () -> {
-              get(workflows.awaitIdle(Patience.LIMIT));
-              for (String transfer : streamsOf("Transfer|", clients.now())) {
-                var process =
-                    get(
-                        workflows.process(
-                            "Transferring", transfer.substring("Transfer|".length())));
-                if (process
-                    .filter(it -> !it.deadlines().isEmpty() || !it.openCommands().isEmpty())
-                    .isPresent()) {
-                  return false;
-                }
-              }
-              return true;
-            });
+        .until(() -> {
+          get(workflows.awaitIdle(Patience.LIMIT));
+          for (String transfer : streamsOf("Transfer|", clients.now())) {
+            var process =
+                get(workflows.process("Transferring", transfer.substring("Transfer|".length())));
+            if (process
+                .filter(it -> !it.deadlines().isEmpty() || !it.openCommands().isEmpty())
+                .isPresent()) {
+              return false;
+            }
+          }
+          return true;
+        });
     List<Booked> bookings = bookings();
     softly
         .assertThat(bookings.stream().mapToInt(Booked::amount).sum())

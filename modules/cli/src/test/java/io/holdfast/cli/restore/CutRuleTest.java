@@ -21,11 +21,8 @@ class CutRuleTest {
 
   private static Optional<String> firstViolation(Bug bug) {
     return LongStream.range(0, HISTORIES)
-        .mapToObj(
-            seed ->
-                new CutSimulation(seed * 7_919, bug)
-                    .run()
-                    .map(it -> "seed %s: %s".formatted(seed, it)))
+        .mapToObj(seed ->
+            new CutSimulation(seed * 7_919, bug).run().map(it -> "seed %s: %s".formatted(seed, it)))
         .flatMap(Optional::stream)
         .findFirst();
   }

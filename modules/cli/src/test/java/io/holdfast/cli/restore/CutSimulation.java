@@ -192,11 +192,10 @@ final class CutSimulation {
 
   private long settledTo(int writer, List<Long> rows, long time) {
     return events.stream()
-        .filter(
-            it ->
-                writerOf(it.stream).equals(writerOf(writer))
-                    && it.logged <= time
-                    && it.acknowledged >= time)
+        .filter(it ->
+            writerOf(it.stream).equals(writerOf(writer))
+                && it.logged <= time
+                && it.acknowledged >= time)
         .mapToLong(it -> nextPosition(rows, it.logged))
         .min()
         .orElse(nextPosition(rows, time));
@@ -223,14 +222,11 @@ final class CutSimulation {
                 writerOf(stream), position, clock(stream, event.sent) + applicationSkew);
         Optional<Part> part =
             Optional.ofNullable(event.transaction)
-                .map(
-                    id ->
-                        new Part(
-                            id,
-                            outcome(
-                                event,
-                                timeline,
-                                commitMoments.computeIfAbsent(id, any -> moment()))));
+                .map(id ->
+                    new Part(
+                        id,
+                        outcome(
+                            event, timeline, commitMoments.computeIfAbsent(id, any -> moment()))));
         Set<String> causes =
             event.cause != null && event.namesCause && bug != Bug.IGNORES_CAUSES
                 ? Set.of(event.cause.id())

@@ -300,10 +300,9 @@ class GoingBackTest {
   private static void awaitPositionAfter(Shop shop, long version) {
     ReadStreamOptions later = ReadStreamOptions.all().fromVersion(version + 1);
     await()
-        .until(
-            () ->
-                get(shop.store.readStream(LOG, later)).events().stream()
-                    .anyMatch(it -> it.metadata().entries().containsKey("slices")));
+        .until(() ->
+            get(shop.store.readStream(LOG, later)).events().stream()
+                .anyMatch(it -> it.metadata().entries().containsKey("slices")));
   }
 
   private void forceReset() {

@@ -117,20 +117,19 @@ final class LiveCopy {
           byTime.computeIfAbsent(time, any -> new ArrayList<>()).add(column.name());
         }
       }
-      byTime.forEach(
-          (time, names) -> {
-            columns.stream().filter(Column::isKey).forEach(key -> names.add(key.name()));
-            String cql =
-                "INSERT INTO %s.%s (%s) VALUES (%s)"
-                    .formatted(
-                        tool.keyspace(),
-                        table,
-                        String.join(", ", names),
-                        String.join(", ", Collections.nCopies(names.size(), "?")));
-            inserts
-                .computeIfAbsent(table, any -> new ArrayList<>())
-                .add(new Insert(cql, names.stream().map(row::getBytesUnsafe).toList(), time));
-          });
+      byTime.forEach((time, names) -> {
+        columns.stream().filter(Column::isKey).forEach(key -> names.add(key.name()));
+        String cql =
+            "INSERT INTO %s.%s (%s) VALUES (%s)"
+                .formatted(
+                    tool.keyspace(),
+                    table,
+                    String.join(", ", names),
+                    String.join(", ", Collections.nCopies(names.size(), "?")));
+        inserts
+            .computeIfAbsent(table, any -> new ArrayList<>())
+            .add(new Insert(cql, names.stream().map(row::getBytesUnsafe).toList(), time));
+      });
     }
   }
 
@@ -143,13 +142,12 @@ final class LiveCopy {
         .all()
         .stream()
         .sorted(Comparator.comparingInt(row -> row.getInt("position")))
-        .map(
-            row -> {
-              String kind = row.getString("kind");
-              boolean isCollection = row.getString("type").matches("(set|map|list)<.*");
-              return new Column(
-                  row.getString("column_name"), kind, kind.equals("regular") && !isCollection);
-            })
+        .map(row -> {
+          String kind = row.getString("kind");
+          boolean isCollection = row.getString("type").matches("(set|map|list)<.*");
+          return new Column(
+              row.getString("column_name"), kind, kind.equals("regular") && !isCollection);
+        })
         .toList();
   }
 

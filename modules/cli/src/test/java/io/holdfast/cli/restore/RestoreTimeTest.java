@@ -101,12 +101,11 @@ class RestoreTimeTest {
 
   private static long reads(CqlSession session) {
     return Stream.of("coordinator_read_latency", "coordinator_scan_latency")
-        .flatMap(
-            table ->
-                session
-                    .execute("SELECT keyspace_name, count FROM system_views." + table)
-                    .all()
-                    .stream())
+        .flatMap(table ->
+            session
+                .execute("SELECT keyspace_name, count FROM system_views." + table)
+                .all()
+                .stream())
         .filter(row -> "shop".equals(row.getString(0)))
         .mapToLong(row -> row.getLong(1))
         .sum();

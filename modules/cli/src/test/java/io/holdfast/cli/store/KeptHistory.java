@@ -107,11 +107,10 @@ final class KeptHistory {
     return AppendBatchInput.of(
         stream,
         IntStream.rangeClosed(first, last)
-            .mapToObj(
-                n ->
-                    NewEvent.of("Counted", Map.of("n", n))
-                        .withId(stream + "/" + n)
-                        .withMetadata(EventMetadata.empty().withUserId("Zoë")))
+            .mapToObj(n ->
+                NewEvent.of("Counted", Map.of("n", n))
+                    .withId(stream + "/" + n)
+                    .withMetadata(EventMetadata.empty().withUserId("Zoë")))
             .toList());
   }
 

@@ -100,16 +100,15 @@ final class KeptKeyspace {
           byTime.computeIfAbsent(time, first -> new ArrayList<>(keys)).add(cell);
         }
       }
-      byTime.forEach(
-          (time, columns) ->
-              inserts.add(
-                  "INSERT INTO %s.%s (%s) VALUES (%s)%s;"
-                      .formatted(
-                          keyspace,
-                          table,
-                          String.join(", ", columns),
-                          columns.stream().map(name -> literal(row, name)).collect(joining(", ")),
-                          time)));
+      byTime.forEach((time, columns) ->
+          inserts.add(
+              "INSERT INTO %s.%s (%s) VALUES (%s)%s;"
+                  .formatted(
+                      keyspace,
+                      table,
+                      String.join(", ", columns),
+                      columns.stream().map(name -> literal(row, name)).collect(joining(", ")),
+                      time)));
     }
     return inserts;
   }

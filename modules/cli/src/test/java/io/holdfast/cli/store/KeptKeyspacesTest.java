@@ -326,10 +326,9 @@ class KeptKeyspacesTest {
         .extracting(KeptKeyspacesTest::describe)
         .containsExactlyElementsOf(
             IntStream.rangeClosed(first, last)
-                .mapToObj(
-                    n ->
-                        String.format(
-                            Locale.ROOT, "%1$d %2$s/%1$d Counted {\"n\":%1$d} Zoë", n, stream))
+                .mapToObj(n ->
+                    String.format(
+                        Locale.ROOT, "%1$d %2$s/%1$d Counted {\"n\":%1$d} Zoë", n, stream))
                 .toList());
   }
 

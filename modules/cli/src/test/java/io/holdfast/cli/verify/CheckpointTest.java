@@ -23,13 +23,13 @@ class CheckpointTest {
   private Checkpoint written(int version, int pass) throws IOException {
     String content =
         """
-    {"version": %s, "keyspace": "shop 1", "pass": %s, "done": [2],
-     "logEnds": {"00000000-0000-0001-0000-000000000002": 7}, "laterPositions": {},
-     "logged": [5], "stored": [6],
-     "findings": [{"kind": "PARTIAL_BATCH", "subject": "a", "first": 1, "last": 2, "detail": ""}],
-     "unlogged": [{"persistenceId": "b", "firstSequenceNr": 1, "lastSequenceNr": 2, "epoch": 3}],
-     "lost": [], "unknownWriters": [], "streams": 3, "events": 40}
-    """
+        {"version": %s, "keyspace": "shop 1", "pass": %s, "done": [2],
+         "logEnds": {"00000000-0000-0001-0000-000000000002": 7}, "laterPositions": {},
+         "logged": [5], "stored": [6],
+         "findings": [{"kind": "PARTIAL_BATCH", "subject": "a", "first": 1, "last": 2, "detail": ""}],
+         "unlogged": [{"persistenceId": "b", "firstSequenceNr": 1, "lastSequenceNr": 2, "epoch": 3}],
+         "lost": [], "unknownWriters": [], "streams": 3, "events": 40}
+        """
             .formatted(version, pass);
     Path file = folder.resolve("checkpoint");
     new CBORMapper().writeValue(file.toFile(), new ObjectMapper().readTree(content));

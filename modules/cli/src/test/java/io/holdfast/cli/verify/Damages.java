@@ -283,11 +283,10 @@ public final class Damages {
   public void forgetLogged(String stream, long version) throws Exception {
     removeSeals(session, keyspace);
     for (long position :
-        findLogRows(
-            row ->
-                row.entries().size() == 1
-                    && row.entries().get(0).persistenceId().equals(stream)
-                    && row.entries().get(0).firstSequenceNr() == version)) {
+        findLogRows(row ->
+            row.entries().size() == 1
+                && row.entries().get(0).persistenceId().equals(stream)
+                && row.entries().get(0).firstSequenceNr() == version)) {
       execute(
           "UPDATE %s.commit_log USING TIMESTAMP 2 SET batch_entries = ? WHERE writer_id = ? AND"
               + " bucket = 0 AND position = ?",

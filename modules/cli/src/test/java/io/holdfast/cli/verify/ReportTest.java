@@ -95,9 +95,8 @@ class ReportTest {
     String[] links =
         Stream.of(FindingKind.values())
             .flatMap(kind -> heading.matcher(kind.remedy("KEYSPACE")).results())
-            .map(
-                page ->
-                    page.group(1) + "#" + page.group(2).toLowerCase(Locale.ROOT).replace(' ', '-'))
+            .map(page ->
+                page.group(1) + "#" + page.group(2).toLowerCase(Locale.ROOT).replace(' ', '-'))
             .toArray(String[]::new);
     assertThat(Files.readString(Path.of("../../docs/reference/findings.md"))).contains(links);
   }

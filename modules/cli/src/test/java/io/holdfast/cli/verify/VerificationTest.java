@@ -271,12 +271,11 @@ class VerificationTest {
       writer = new Damages(CASSANDRA.session(), reader).loseLogEnd(1);
     }
     assertThat(verify(Duration.ZERO).findings())
-        .anySatisfy(
-            finding -> {
-              assertThat(finding.kind()).isEqualTo(FindingKind.MISSING_LOG_ROWS);
-              assertThat(finding.subject()).isEqualTo(writer);
-              assertThat(finding.first()).isEqualTo(2);
-              assertThat(finding.last()).isGreaterThan(100);
-            });
+        .anySatisfy(finding -> {
+          assertThat(finding.kind()).isEqualTo(FindingKind.MISSING_LOG_ROWS);
+          assertThat(finding.subject()).isEqualTo(writer);
+          assertThat(finding.first()).isEqualTo(2);
+          assertThat(finding.last()).isGreaterThan(100);
+        });
   }
 }

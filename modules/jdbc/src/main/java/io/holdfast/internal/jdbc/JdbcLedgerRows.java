@@ -63,20 +63,19 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
 
   @Override
   public CompletionStage<Boolean> has(String name) {
-    return transaction(
-        connection -> {
-          try {
-            return hasOffsets(connection, name);
-          } catch (SQLException e) {
-            if (String.valueOf(e.getSQLState()).startsWith(NO_ACCESS)) {
-              throw SubscriptionNames.rejected(
-                  name,
-                  "Holdfast's tables cannot be read. Name the read model's database, with a user that has its grants: "
-                      + e.getMessage());
-            }
-            throw e;
-          }
-        });
+    return transaction(connection -> {
+      try {
+        return hasOffsets(connection, name);
+      } catch (SQLException e) {
+        if (String.valueOf(e.getSQLState()).startsWith(NO_ACCESS)) {
+          throw SubscriptionNames.rejected(
+              name,
+              "Holdfast's tables cannot be read. Name the read model's database, with a user that has its grants: "
+                  + e.getMessage());
+        }
+        throw e;
+      }
+    });
   }
 
   @Override

@@ -58,9 +58,8 @@ class JpaReadModelTest {
               store.streams("Order", OrderPaid.class),
               (connection, event) -> {
                 new TransactionTemplate(new DataSourceTransactionManager(database))
-                    .executeWithoutResult(
-                        status ->
-                            new JdbcTemplate(database).update("INSERT INTO calls VALUES (1)"));
+                    .executeWithoutResult(status ->
+                        new JdbcTemplate(database).update("INSERT INTO calls VALUES (1)"));
                 if (racesToLose.getAndDecrement() > 0) {
                   throw new OptimisticLockingFailureException("another instance was first");
                 }
@@ -122,54 +121,50 @@ class JpaReadModelTest {
   void aRepositorySavesInTheTransactionOfTheOffset() {
     application
         .withUserConfiguration(JpaReadModels.class)
-        .run(
-            context -> {
-              JdbcReadModel model = context.getBean(JdbcReadModel.class);
-              Receipts receipts = context.getBean(Receipts.class);
-              get(orders.append("1", new OrderPaid("Ada", 11)));
-              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
-              String offset =
-                  jdbc.queryForObject("SELECT feed_offset FROM holdfast_offsets", String.class);
-              // The offset cannot pass an event, so its row must not be committed either.
-              jdbc.execute(
-                  "ALTER TABLE holdfast_offsets ADD CONSTRAINT halt CHECK (feed_offset LIKE '%#%' OR feed_offset = '"
-                      + offset
-                      + "') NOCHECK");
-              get(orders.append("1", new OrderPaid("Ada", 12)));
-              await()
-                  .until(
-                      () -> get(model.subscription().status()).instances().get(0).attempts() > 2);
-              assertThat(receipts.findAll()).hasSize(1);
+        .run(context -> {
+          JdbcReadModel model = context.getBean(JdbcReadModel.class);
+          Receipts receipts = context.getBean(Receipts.class);
+          get(orders.append("1", new OrderPaid("Ada", 11)));
+          get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+          String offset =
+              jdbc.queryForObject("SELECT feed_offset FROM holdfast_offsets", String.class);
+          // The offset cannot pass an event, so its row must not be committed either.
+          jdbc.execute(
+              "ALTER TABLE holdfast_offsets ADD CONSTRAINT halt CHECK (feed_offset LIKE '%#%' OR feed_offset = '"
+                  + offset
+                  + "') NOCHECK");
+          get(orders.append("1", new OrderPaid("Ada", 12)));
+          await().until(() -> get(model.subscription().status()).instances().get(0).attempts() > 2);
+          assertThat(receipts.findAll()).hasSize(1);
 
-              jdbc.execute("ALTER TABLE holdfast_offsets DROP CONSTRAINT halt");
-              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
-              assertThat(receipts.findAll())
-                  .extracting(row -> row.cents)
-                  .containsExactlyInAnyOrder(11L, 12L);
+          jdbc.execute("ALTER TABLE holdfast_offsets DROP CONSTRAINT halt");
+          get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+          assertThat(receipts.findAll())
+              .extracting(row -> row.cents)
+              .containsExactlyInAnyOrder(11L, 12L);
 
-              jdbc.update("UPDATE receipt SET cents = 0");
-              get(model.rebuild(connection -> receipts.deleteAll()));
-              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
-              assertThat(receipts.findAll())
-                  .extracting(row -> row.cents)
-                  .containsExactlyInAnyOrder(11L, 12L);
-            });
+          jdbc.update("UPDATE receipt SET cents = 0");
+          get(model.rebuild(connection -> receipts.deleteAll()));
+          get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+          assertThat(receipts.findAll())
+              .extracting(row -> row.cents)
+              .containsExactlyInAnyOrder(11L, 12L);
+        });
   }
 
   @Test
   void theExampleHasARowForEachEventWhateverItsIds() {
     application
         .withUserConfiguration(JpaReadModels.class)
-        .run(
-            context -> {
-              pay("1", "a/b", 1);
-              pay("1/a", "b", 2);
-              pay("2", "b", 3);
-              assertThat(receiptsWhenCaughtUp(context)).containsExactlyInAnyOrder(1L, 2L, 3L);
+        .run(context -> {
+          pay("1", "a/b", 1);
+          pay("1/a", "b", 2);
+          pay("2", "b", 3);
+          assertThat(receiptsWhenCaughtUp(context)).containsExactlyInAnyOrder(1L, 2L, 3L);
 
-              pay("3".repeat(490), "c".repeat(500), 4);
-              assertThat(receiptsWhenCaughtUp(context)).containsExactlyInAnyOrder(1L, 2L, 3L, 4L);
-            });
+          pay("3".repeat(490), "c".repeat(500), 4);
+          assertThat(receiptsWhenCaughtUp(context)).containsExactlyInAnyOrder(1L, 2L, 3L, 4L);
+        });
   }
 
   private void pay(String orderId, String eventId, long cents) throws Exception {
@@ -187,20 +182,19 @@ class JpaReadModelTest {
   void parksAnEventWhoseEntityHasLostItsRow(int instances) {
     application
         .withUserConfiguration(WithGeneratedIds.class)
-        .run(
-            context -> {
-              JdbcReadModel model = context.getBean(JdbcReadModel.class);
-              get(model.subscription().rescale(instances));
-              get(orders.append("1", new OrderPaid("Ada", -1)));
-              get(orders.append("2", new OrderPaid("Bo", 2)));
-              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+        .run(context -> {
+          JdbcReadModel model = context.getBean(JdbcReadModel.class);
+          get(model.subscription().rescale(instances));
+          get(orders.append("1", new OrderPaid("Ada", -1)));
+          get(orders.append("2", new OrderPaid("Bo", 2)));
+          get(model.subscription().awaitCaughtUp(Patience.LIMIT));
 
-              assertThat(get(model.subscription().parked()))
-                  .singleElement()
-                  .satisfies(parked -> assertThat(parked.error()).contains("Voucher", "4711"));
-              assertThat(jdbc.queryForList("SELECT cents FROM voucher", Long.class))
-                  .containsExactly(2L);
-            });
+          assertThat(get(model.subscription().parked()))
+              .singleElement()
+              .satisfies(parked -> assertThat(parked.error()).contains("Voucher", "4711"));
+          assertThat(jdbc.queryForList("SELECT cents FROM voucher", Long.class))
+              .containsExactly(2L);
+        });
   }
 
   @Test
@@ -208,21 +202,20 @@ class JpaReadModelTest {
     jdbc.execute("CREATE TABLE calls (nr INT)");
     application
         .withUserConfiguration(Mixed.class)
-        .run(
-            context -> {
-              JdbcReadModel model = context.getBean(JdbcReadModel.class);
-              get(orders.append("1", new OrderPaid("Ada", 1)));
-              get(orders.append("2", new OrderPaid("too long".repeat(100), 2)));
-              get(orders.append("3", new OrderPaid("Bo", 3)));
-              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+        .run(context -> {
+          JdbcReadModel model = context.getBean(JdbcReadModel.class);
+          get(orders.append("1", new OrderPaid("Ada", 1)));
+          get(orders.append("2", new OrderPaid("too long".repeat(100), 2)));
+          get(orders.append("3", new OrderPaid("Bo", 3)));
+          get(model.subscription().awaitCaughtUp(Patience.LIMIT));
 
-              assertThat(get(model.subscription().parked()))
-                  .extracting(ParkedEvent::streamId)
-                  .containsExactly("Order|2");
-              assertThat(context.getBean(Receipts.class).findAll())
-                  .extracting(row -> row.customer)
-                  .containsExactlyInAnyOrder("Ada", "Bo");
-              assertThat(jdbc.queryForList("SELECT nr FROM calls")).hasSize(2);
-            });
+          assertThat(get(model.subscription().parked()))
+              .extracting(ParkedEvent::streamId)
+              .containsExactly("Order|2");
+          assertThat(context.getBean(Receipts.class).findAll())
+              .extracting(row -> row.customer)
+              .containsExactlyInAnyOrder("Ada", "Bo");
+          assertThat(jdbc.queryForList("SELECT nr FROM calls")).hasSize(2);
+        });
   }
 }

@@ -113,16 +113,15 @@ class SqlLibrariesTest {
             "holdfast.spring.store=memory",
             "holdfast.subscription.min-backoff=10ms",
             "holdfast.subscription.max-attempts=2")
-        .run(
-            context -> {
-              JdbcReadModel model = context.getBean(JdbcReadModel.class);
-              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+        .run(context -> {
+          JdbcReadModel model = context.getBean(JdbcReadModel.class);
+          get(model.subscription().awaitCaughtUp(Patience.LIMIT));
 
-              assertThat(get(model.subscription().parked()))
-                  .extracting(ParkedEvent::streamId)
-                  .containsExactly("Order|2");
-              assertThat(jdbc.queryForList("SELECT cents FROM payment", Long.class))
-                  .containsExactlyInAnyOrder(1L, 3L);
-            });
+          assertThat(get(model.subscription().parked()))
+              .extracting(ParkedEvent::streamId)
+              .containsExactly("Order|2");
+          assertThat(jdbc.queryForList("SELECT cents FROM payment", Long.class))
+              .containsExactlyInAnyOrder(1L, 3L);
+        });
   }
 }

@@ -60,18 +60,16 @@ record AwaitedSteps(
           List<Offer> open = known.get();
           return (open == null ? offersOf(streamId, fromVersion, toVersion) : completedFuture(open))
               .thenCompose(this::stillWaiting)
-              .thenApply(
-                  rest -> {
-                    known.set(rest);
-                    return rest;
-                  });
+              .thenApply(rest -> {
+                known.set(rest);
+                return rest;
+              });
         };
     return poll(look, endNanos)
-        .thenCompose(
-            done -> {
-              List<Offer> rest = requireNonNull(known.get());
-              return rest.isEmpty() ? completedFuture(Optional.empty()) : explain(rest.get(0));
-            });
+        .thenCompose(done -> {
+          List<Offer> rest = requireNonNull(known.get());
+          return rest.isEmpty() ? completedFuture(Optional.empty()) : explain(rest.get(0));
+        });
   }
 
   /** Looks until nothing waits or the time is up. An outage fails only the last look. */
@@ -79,23 +77,19 @@ record AwaitedSteps(
     AtomicLong pauseMillis = new AtomicLong(MIN_PAUSE_MILLIS);
     LongSupplier leftMillis = () -> TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
     BooleanSupplier hasTime = () -> leftMillis.getAsLong() > 0 && !host.isStopped();
-    return Loop.whileTrue(
-        () ->
-            StageFailures.caught(look)
-                .thenApply(rest -> !rest.isEmpty() && hasTime.getAsBoolean())
-                .exceptionallyCompose(
-                    failure ->
-                        StageFailures.isOutage(failure) && hasTime.getAsBoolean()
-                            ? completedFuture(true)
-                            : failedFuture(failure))
-                .thenCompose(
-                    goesOn -> {
-                      long pause =
-                          pauseMillis.getAndUpdate(it -> Math.min(2 * it, MAX_PAUSE_MILLIS));
-                      return goesOn
-                          ? trueAfter(Math.min(pause, leftMillis.getAsLong()))
-                          : completedFuture(false);
-                    }));
+    return Loop.whileTrue(() ->
+        StageFailures.caught(look)
+            .thenApply(rest -> !rest.isEmpty() && hasTime.getAsBoolean())
+            .exceptionallyCompose(failure ->
+                StageFailures.isOutage(failure) && hasTime.getAsBoolean()
+                    ? completedFuture(true)
+                    : failedFuture(failure))
+            .thenCompose(goesOn -> {
+              long pause = pauseMillis.getAndUpdate(it -> Math.min(2 * it, MAX_PAUSE_MILLIS));
+              return goesOn
+                  ? trueAfter(Math.min(pause, leftMillis.getAsLong()))
+                  : completedFuture(false);
+            }));
   }
 
   private CompletionStage<Boolean> trueAfter(long millis) {
@@ -111,38 +105,33 @@ record AwaitedSteps(
     Engine engine = inspection.engine();
     return Reads.all(
             engine.routing.processes().store(), streamId, Reads.versions(fromVersion, toVersion))
-        .thenApply(
-            events -> {
-              boolean isWhole =
-                  events.stream().anyMatch(it -> it.version() == fromVersion)
-                      && events.stream()
-                          .noneMatch(
-                              it -> it.payload() instanceof ErasedPayload || it.isRedacted());
-              return Optional.of(events).filter(any -> isWhole).map(this::route);
-            })
-        .exceptionallyCompose(
-            failure ->
-                StageFailures.isOutage(failure)
-                    ? failedFuture(failure)
-                    : completedFuture(Optional.empty()))
-        .thenCompose(
-            routed ->
-                routed.isPresent()
-                    ? completedFuture(routed.get())
-                    : engine.inputs.offersOf(streamId, fromVersion, toVersion));
+        .thenApply(events -> {
+          boolean isWhole =
+              events.stream().anyMatch(it -> it.version() == fromVersion)
+                  && events.stream()
+                      .noneMatch(it -> it.payload() instanceof ErasedPayload || it.isRedacted());
+          return Optional.of(events).filter(any -> isWhole).map(this::route);
+        })
+        .exceptionallyCompose(failure ->
+            StageFailures.isOutage(failure)
+                ? failedFuture(failure)
+                : completedFuture(Optional.empty()))
+        .thenCompose(routed ->
+            routed.isPresent()
+                ? completedFuture(routed.get())
+                : engine.inputs.offersOf(streamId, fromVersion, toVersion));
   }
 
   private List<Offer> route(List<StreamDomainEvent<?>> events) {
     return events.stream()
-        .flatMap(
-            event ->
-                inspection
-                    .engine()
-                    .routing
-                    .inputOf(event)
-                    .flatMap(definition.manager()::processIdOf)
-                    .stream()
-                    .map(id -> Offer.of(event, id, /* afterVersion= */ 0)))
+        .flatMap(event ->
+            inspection
+                .engine()
+                .routing
+                .inputOf(event)
+                .flatMap(definition.manager()::processIdOf)
+                .stream()
+                .map(id -> Offer.of(event, id, /* afterVersion= */ 0)))
         .toList();
   }
 
@@ -153,42 +142,36 @@ record AwaitedSteps(
     return Loop.together(
             offers.stream().map(Offer::processId).distinct().toList(),
             id -> processes.load(id).thenAccept(state -> states.put(id, state)))
-        .thenApply(
-            done ->
-                offers.stream()
-                    .filter(
-                        it -> {
-                          ProcessState<?> state = requireNonNull(states.get(it.processId()));
-                          return state.isRunning()
-                              && state.awaits(processes.envelopeId(it.processId(), it.inputId()));
-                        })
-                    .toList());
+        .thenApply(done ->
+            offers.stream()
+                .filter(it -> {
+                  ProcessState<?> state = requireNonNull(states.get(it.processId()));
+                  return state.isRunning()
+                      && state.awaits(processes.envelopeId(it.processId(), it.inputId()));
+                })
+                .toList());
   }
 
   private CompletionStage<Optional<String>> explain(Offer offer) {
     return inspection
         .waitingEvents(offer.processId())
-        .thenApply(
-            all ->
-                all.stream()
-                    .filter(
-                        it ->
-                            it.streamId().equals(offer.streamId())
-                                && it.version() == offer.version())
-                    .findFirst()
-                    .map(WaitingEvent::waitsFor)
-                    .orElse("earlier messages"))
-        .thenApply(
-            reason ->
-                Optional.of(
-                    "event %s waits in process '%s' for %s%s"
-                        .formatted(
-                            offer.version(),
-                            offer.processId(),
-                            reason,
-                            heldBy
-                                .get()
-                                .map(it -> ". The manager's overdue deadlines wait for " + it)
-                                .orElse(""))));
+        .thenApply(all ->
+            all.stream()
+                .filter(
+                    it -> it.streamId().equals(offer.streamId()) && it.version() == offer.version())
+                .findFirst()
+                .map(WaitingEvent::waitsFor)
+                .orElse("earlier messages"))
+        .thenApply(reason ->
+            Optional.of(
+                "event %s waits in process '%s' for %s%s"
+                    .formatted(
+                        offer.version(),
+                        offer.processId(),
+                        reason,
+                        heldBy
+                            .get()
+                            .map(it -> ". The manager's overdue deadlines wait for " + it)
+                            .orElse(""))));
   }
 }

@@ -53,10 +53,9 @@ public record Dispatch(Engine engine, TimingWheel wheel, Host host) implements F
   @Override
   public CompletionStage<?> handle(List<FeedEvent> events) {
     return host.throughOutages(engine.start::marks)
-        .thenCompose(
-            marks ->
-                host.throughOutages(() -> engine.start.withoutEarlier(marks, events))
-                    .thenCompose(current -> new Batch(this, marks).handle(events, current)));
+        .thenCompose(marks ->
+            host.throughOutages(() -> engine.start.withoutEarlier(marks, events))
+                .thenCompose(current -> new Batch(this, marks).handle(events, current)));
   }
 
   private static final class Batch {
@@ -171,16 +170,14 @@ public record Dispatch(Engine engine, TimingWheel wheel, Host host) implements F
           .queues
           .sendCommands(
               processId, version, /* horizonMillis= */ Long.MIN_VALUE, () -> !timeIsUp.isDone())
-          .exceptionallyCompose(
-              failure ->
-                  StageFailures.isOutage(failure) ? completedFuture(false) : failedFuture(failure))
+          .exceptionallyCompose(failure ->
+              StageFailures.isOutage(failure) ? completedFuture(false) : failedFuture(failure))
           .applyToEither(timeIsUp, areSent -> areSent)
-          .whenComplete(
-              (areSent, failure) -> {
-                if (failure != null || areSent) { // The subscription retries after a failure.
-                  chores.remove(processId);
-                }
-              });
+          .whenComplete((areSent, failure) -> {
+            if (failure != null || areSent) { // The subscription retries after a failure.
+              chores.remove(processId);
+            }
+          });
     }
   }
 }

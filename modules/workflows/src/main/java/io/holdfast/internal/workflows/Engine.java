@@ -99,11 +99,10 @@ public final class Engine {
             : retention
                 .filter(any -> event.payload() instanceof ProcessEnded)
                 .map(it -> event.timestamp() + it.delayMillis());
-    return time.flatMap(
-        due ->
-            routing
-                .ownerOf(event.streamId())
-                .map(id -> new DeadlineQueued(id, event.version(), due, due, /* failures= */ 0)));
+    return time.flatMap(due ->
+        routing
+            .ownerOf(event.streamId())
+            .map(id -> new DeadlineQueued(id, event.version(), due, due, /* failures= */ 0)));
   }
 
   /** The same, or the chore that sends a command, for an event that the subscription may miss. */
@@ -128,23 +127,20 @@ public final class Engine {
         if (TimingWheel.isChore(entry)) { // Release a2bd545d also had chores for other streams.
           return routing
               .ownerOf(entry.processId())
-              .map(
-                  id ->
-                      host.<Boolean>throughOutages(
-                          () ->
-                              queues.sendCommands(
-                                  id, entry.version(), horizonMillis, host::firesDeadlines)))
+              .map(id ->
+                  host.<Boolean>throughOutages(() ->
+                      queues.sendCommands(
+                          id, entry.version(), horizonMillis, host::firesDeadlines)))
               .orElse(completedFuture(true));
         }
         return queues
             .wake(entry, host::firesDeadlines)
-            .thenCompose(
-                isDone ->
-                    isDone && retention.isPresent()
-                        ? outbox
-                            .limited(() -> retention.get().wake(entry, wheel))
-                            .thenApply(done -> true)
-                        : completedFuture(isDone));
+            .thenCompose(isDone ->
+                isDone && retention.isPresent()
+                    ? outbox
+                        .limited(() -> retention.get().wake(entry, wheel))
+                        .thenApply(done -> true)
+                    : completedFuture(isDone));
       }
 
       @Override

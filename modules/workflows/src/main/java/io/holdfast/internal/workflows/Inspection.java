@@ -45,11 +45,10 @@ public record Inspection(String storedName, Engine engine, TimingWheel wheel) {
     return wheel
         .store()
         .getStreamInfo(engine.routing.processes().streamId(id))
-        .thenCompose(
-            stream ->
-                stream.exists()
-                    ? engine.processes.load(id).thenCompose(state -> describe(id, stream, state))
-                    : completedFuture(Optional.empty()));
+        .thenCompose(stream ->
+            stream.exists()
+                ? engine.processes.load(id).thenCompose(state -> describe(id, stream, state))
+                : completedFuture(Optional.empty()));
   }
 
   private CompletionStage<Optional<ProcessInfo>> describe(
@@ -58,12 +57,11 @@ public record Inspection(String storedName, Engine engine, TimingWheel wheel) {
         .processes
         .messages
         .toCome(id, state, engine.start)
-        .thenApply(
-            stored ->
-                stored.stream()
-                    .filter(it -> !it.isGone() && !it.isWaitingInput())
-                    .map(StoredMessage::toMessage)
-                    .toList())
+        .thenApply(stored ->
+            stored.stream()
+                .filter(it -> !it.isGone() && !it.isWaitingInput())
+                .map(StoredMessage::toMessage)
+                .toList())
         .thenCombine(
             engine.refusals.of(id, stream),
             (messages, refusals) ->
@@ -85,11 +83,10 @@ public record Inspection(String storedName, Engine engine, TimingWheel wheel) {
     return engine
         .processes
         .load(id)
-        .thenCompose(
-            state ->
-                state.hasWaitingInput()
-                    ? engine.processes.messages.toCome(id, state, engine.start)
-                    : completedFuture(List.of()))
+        .thenCompose(state ->
+            state.hasWaitingInput()
+                ? engine.processes.messages.toCome(id, state, engine.start)
+                : completedFuture(List.of()))
         .thenCompose(open -> WaitReasons.of(open, attempts));
   }
 
@@ -106,11 +103,10 @@ public record Inspection(String storedName, Engine engine, TimingWheel wheel) {
             isOpen(late).thenApply(isOpen -> !isOpen || (page.add(late) && page.size() < limit));
     return Loop.each(wheel.streamIds(TimingWheel.NEAR), slot -> collect(slot, after, found))
         .thenCompose(all -> Loop.allPass(found.values(), addIfOpen))
-        .thenCompose(
-            hasRoom ->
-                hasRoom && found.size() == MAX_PAGE
-                    ? addLate(Optional.of(found.lastKey()), limit, page)
-                    : completedFuture(List.copyOf(page)));
+        .thenCompose(hasRoom ->
+            hasRoom && found.size() == MAX_PAGE
+                ? addLate(Optional.of(found.lastKey()), limit, page)
+                : completedFuture(List.copyOf(page)));
   }
 
   /** Keeps the first late entries, each with its latest attempt. */
@@ -146,8 +142,7 @@ public record Inspection(String storedName, Engine engine, TimingWheel wheel) {
             engine.processes.load(late.processId()),
             (message, state) ->
                 message.filter(it -> state.isToCome(it.id()) && !it.isGone()).isPresent())
-        .exceptionallyCompose(
-            failure ->
-                StageFailures.isOutage(failure) ? failedFuture(failure) : completedFuture(true));
+        .exceptionallyCompose(failure ->
+            StageFailures.isOutage(failure) ? failedFuture(failure) : completedFuture(true));
   }
 }

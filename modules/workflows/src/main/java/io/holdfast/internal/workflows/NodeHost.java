@@ -69,14 +69,11 @@ final class NodeHost implements Host {
     record Visited(FeedOffset offset, boolean goesOn) {}
     return store
         .readAll(filter, from)
-        .map(
-            item ->
-                new Visited(
-                    item.offset(),
-                    visitor.visit(
-                        item.event().streamId(),
-                        item.event().version(),
-                        Optional.of(item.event()))))
+        .map(item ->
+            new Visited(
+                item.offset(),
+                visitor.visit(
+                    item.event().streamId(), item.event().version(), Optional.of(item.event()))))
         .takeWhile(Visited::goesOn, /* inclusive= */ true)
         .runFold(from, (before, item) -> item.offset(), system)
         .exceptionallyComposeAsync(
@@ -101,12 +98,11 @@ final class NodeHost implements Host {
   public CompletionStage<List<UnhandledEvents>> awaitPassed() {
     return nextCheck
         .thenCompose(due -> subscription)
-        .thenCompose(
-            started -> {
-              int doublings = Math.min(failedChecks.get(), MAX_TIMEOUT_DOUBLINGS);
-              nextCheck = after(doublings == 0 ? MIN_CHECK_INTERVAL : OUTAGE_BACKOFF);
-              return started.awaitPassed(Duration.ofSeconds(1L << doublings));
-            })
+        .thenCompose(started -> {
+          int doublings = Math.min(failedChecks.get(), MAX_TIMEOUT_DOUBLINGS);
+          nextCheck = after(doublings == 0 ? MIN_CHECK_INTERVAL : OUTAGE_BACKOFF);
+          return started.awaitPassed(Duration.ofSeconds(1L << doublings));
+        })
         .whenComplete(
             (found, failure) -> failedChecks.updateAndGet(n -> failure == null ? 0 : n + 1));
   }
@@ -140,17 +136,16 @@ final class NodeHost implements Host {
       Supplier<? extends CompletionStage<? extends T>> call, CompletableFuture<T> result) {
     var unused =
         StageFailures.<T>caught(call)
-            .whenComplete(
-                (value, failure) -> {
-                  if (failure == null) {
-                    result.complete(value);
-                  } else if (isStopped || !StageFailures.isOutage(failure)) {
-                    result.completeExceptionally(failure);
-                  } else {
-                    outages.warn("Process manager '%s' retries a call".formatted(name), failure);
-                    delayed(OUTAGE_BACKOFF).execute(() -> attempt(call, result));
-                  }
-                });
+            .whenComplete((value, failure) -> {
+              if (failure == null) {
+                result.complete(value);
+              } else if (isStopped || !StageFailures.isOutage(failure)) {
+                result.completeExceptionally(failure);
+              } else {
+                outages.warn("Process manager '%s' retries a call".formatted(name), failure);
+                delayed(OUTAGE_BACKOFF).execute(() -> attempt(call, result));
+              }
+            });
   }
 
   @Override

@@ -44,13 +44,12 @@ record Candidates(ActorSystem<?> system, EventStore store, Optional<IdleRule> id
   private CompletionStage<List<Id>> spare(List<Id> group) {
     List<String> candidates = group.stream().filter(Id::isCandidate).map(Id::streamId).toList();
     return DurableSubscription.needing(system, store, candidates)
-        .thenApply(
-            needed -> {
-              log(needed);
-              return group.stream()
-                  .map(id -> needed.containsKey(id.streamId()) ? new Id(id.streamId(), false) : id)
-                  .toList();
-            });
+        .thenApply(needed -> {
+          log(needed);
+          return group.stream()
+              .map(id -> needed.containsKey(id.streamId()) ? new Id(id.streamId(), false) : id)
+              .toList();
+        });
   }
 
   private static void log(Map<String, Set<String>> needed) {

@@ -46,11 +46,10 @@ record ExpirySteps(
         .thenCompose(
             first -> first.isEmpty() ? completedFuture(new Kept(id)) : inspectFrom(first.get()))
         // The read journal deserializes only the events of actors.
-        .exceptionally(
-            failure ->
-                causeOf(failure) instanceof SerializationException
-                    ? new OfActor(id)
-                    : new Failed(id, causeOf(failure)));
+        .exceptionally(failure ->
+            causeOf(failure) instanceof SerializationException
+                ? new OfActor(id)
+                : new Failed(id, causeOf(failure)));
   }
 
   private CompletionStage<ExpiryFinding> inspectFrom(EventEnvelope first) {
@@ -64,14 +63,12 @@ record ExpirySteps(
   private CompletionStage<ExpiryFinding> judge(StreamInfo stream, EventEnvelope first) {
     long from = first.sequenceNr();
     return isIdle(stream)
-        .thenCompose(
-            isIdle ->
-                (isIdle ? completedFuture(stream.version()) : lastExpired(stream))
-                    .<ExpiryFinding>thenApply(
-                        to ->
-                            to < from
-                                ? new Kept(stream.streamId())
-                                : new Deletion(stream, from, to, isIdle)));
+        .thenCompose(isIdle ->
+            (isIdle ? completedFuture(stream.version()) : lastExpired(stream))
+                .<ExpiryFinding>thenApply(to ->
+                    to < from
+                        ? new Kept(stream.streamId())
+                        : new Deletion(stream, from, to, isIdle)));
   }
 
   /**
@@ -84,11 +81,10 @@ record ExpirySteps(
     }
     Duration time = idle.get().time();
     return firstIn(stream.streamId(), stream.version(), stream.version())
-        .thenCompose(
-            last ->
-                last.isPresent() && isOlder(last.get(), time)
-                    ? areOlder(stream.streamId(), stream.version() - 1, time)
-                    : completedFuture(false));
+        .thenCompose(last ->
+            last.isPresent() && isOlder(last.get(), time)
+                ? areOlder(stream.streamId(), stream.version() - 1, time)
+                : completedFuture(false));
   }
 
   private CompletionStage<Boolean> areOlder(String id, long to, Duration age) {
@@ -142,11 +138,10 @@ record ExpirySteps(
     }
     return completedFuture(deletion)
         .thenCompose(due -> due.isIdle() ? delete(due) : truncate(due))
-        .exceptionally(
-            failure ->
-                causeOf(failure) instanceof ConcurrencyException
-                    ? new Kept(id)
-                    : new Failed(id, causeOf(failure)));
+        .exceptionally(failure ->
+            causeOf(failure) instanceof ConcurrencyException
+                ? new Kept(id)
+                : new Failed(id, causeOf(failure)));
   }
 
   private CompletionStage<ExpiryFinding> delete(Deletion due) {
@@ -160,13 +155,12 @@ record ExpirySteps(
     String id = due.streamId();
     return store
         .readStream(id, ReadStreamOptions.all().toVersion(due.toVersion()).limit(1))
-        .thenCompose(
-            read ->
-                read.events().isEmpty() && read.stream().metadata().equals(due.stream().metadata())
-                    ? store
-                        .truncateStream(id, due.toVersion() + 1)
-                        .<ExpiryFinding>thenApply(done -> due)
-                    : completedFuture(new Kept(id)));
+        .thenCompose(read ->
+            read.events().isEmpty() && read.stream().metadata().equals(due.stream().metadata())
+                ? store
+                    .truncateStream(id, due.toVersion() + 1)
+                    .<ExpiryFinding>thenApply(done -> due)
+                : completedFuture(new Kept(id)));
   }
 
   static Throwable causeOf(Throwable failure) {

@@ -152,11 +152,10 @@ public final class StreamExpiry {
     Optional<TypeSpelling> types = idle.map(rule -> new TypeSpelling(rule.entityType()));
     forEachId(id -> steps.inspect(id).thenCompose(steps::carryOut))
         .takeWhile(finding -> !result.isDone())
-        .map(
-            finding -> {
-              types.ifPresent(check -> check.see(finding.streamId()));
-              return finding;
-            })
+        .map(finding -> {
+          types.ifPresent(check -> check.see(finding.streamId()));
+          return finding;
+        })
         .runFold(ExpiryProgress.NONE, (sums, finding) -> report(sums, finding, listener), system)
         .whenComplete((sums, failure) -> types.ifPresent(StreamExpiry::warnIfMisspelt))
         .handleAsync(

@@ -56,15 +56,14 @@ public final class BatchReads {
         partitionNr -> readLast(persistenceId, partitionNr, settled, Long.MAX_VALUE, maxSkipped);
     return new TailSearch(table.partitions(), lastOfPartition)
         .find(head, deletedTo)
-        .thenApply(
-            tail ->
-                new Tail(
-                    tail.batchFirstSequenceNr(),
-                    tail.sequenceNr(),
-                    /* headerlessTo= */ maxSkipped.get(),
-                    tail.single(),
-                    tail.sizes(),
-                    tail.author()));
+        .thenApply(tail ->
+            new Tail(
+                tail.batchFirstSequenceNr(),
+                tail.sequenceNr(),
+                /* headerlessTo= */ maxSkipped.get(),
+                tail.single(),
+                tail.sizes(),
+                tail.author()));
   }
 
   /**
@@ -79,19 +78,18 @@ public final class BatchReads {
     BoundStatement select =
         statements.get(EventsTable.SELECT_LAST).bind(persistenceId, partitionNr, after, before);
     return readRow("find the end of", persistenceId, select)
-        .thenCompose(
-            rows -> {
-              if (rows.isEmpty()) {
-                return CompletableFuture.completedFuture(Tail.NONE);
-              }
-              Row row = rows.get(0);
-              if (HeaderColumns.isIn(row)) {
-                return CompletableFuture.completedFuture(tailOf(row, persistenceId));
-              }
-              long skipped = EventRows.sequenceNr(row);
-              maxSkipped.accumulate(skipped);
-              return readLast(persistenceId, partitionNr, after, skipped, maxSkipped);
-            });
+        .thenCompose(rows -> {
+          if (rows.isEmpty()) {
+            return CompletableFuture.completedFuture(Tail.NONE);
+          }
+          Row row = rows.get(0);
+          if (HeaderColumns.isIn(row)) {
+            return CompletableFuture.completedFuture(tailOf(row, persistenceId));
+          }
+          long skipped = EventRows.sequenceNr(row);
+          maxSkipped.accumulate(skipped);
+          return readLast(persistenceId, partitionNr, after, skipped, maxSkipped);
+        });
   }
 
   /** The row's batch. If the row is all of it, the tail carries that batch, to save a read. */
@@ -135,14 +133,13 @@ public final class BatchReads {
   /** The bound on row sizes in a row's header; none if it is damaged, which its reader reports. */
   public CompletionStage<SizeBound> readSizes(String persistenceId, long sequenceNr) {
     return readRowAfter("read the sizes of", persistenceId, sequenceNr - 1)
-        .thenApply(
-            rows -> {
-              try {
-                return rows.isEmpty() ? SizeBound.NONE : HeaderColumns.read(rows.get(0)).sizes();
-              } catch (IllegalStateException changed) {
-                return SizeBound.NONE;
-              }
-            });
+        .thenApply(rows -> {
+          try {
+            return rows.isEmpty() ? SizeBound.NONE : HeaderColumns.read(rows.get(0)).sizes();
+          } catch (IllegalStateException changed) {
+            return SizeBound.NONE;
+          }
+        });
   }
 
   /**
@@ -151,11 +148,10 @@ public final class BatchReads {
    */
   public CompletionStage<List<StoredBatch>> readLastBatches(Map<String, StreamOwnership> streams) {
     Map<Long, Map<String, StreamOwnership>> partitions = new HashMap<>();
-    streams.forEach(
-        (id, row) -> {
-          long partitionNr = table.partitions().after(row.settledTo());
-          partitions.computeIfAbsent(partitionNr, nr -> new HashMap<>()).put(id, row);
-        });
+    streams.forEach((id, row) -> {
+      long partitionNr = table.partitions().after(row.settledTo());
+      partitions.computeIfAbsent(partitionNr, nr -> new HashMap<>()).put(id, row);
+    });
     List<StoredBatch> found = new ArrayList<>();
     return Stages.oneByOne(
             partitions.entrySet(),
@@ -177,12 +173,11 @@ public final class BatchReads {
         .requests()
         .inLimits() // Divides the ids, if Cassandra limits the length of an IN list.
         .readPartitions(allIds, ids -> selectLastRows(ids, partitionNr, deletedTo))
-        .thenApply(
-            rows ->
-                rows.stream()
-                    .filter(HeaderColumns::isIn)
-                    .flatMap(row -> lastBatch(row, partitionNr, streams).stream())
-                    .toList());
+        .thenApply(rows ->
+            rows.stream()
+                .filter(HeaderColumns::isIn)
+                .flatMap(row -> lastBatch(row, partitionNr, streams).stream())
+                .toList());
   }
 
   private CompletionStage<List<Row>> selectLastRows(List<String> ids, long partition, long after) {
@@ -230,36 +225,33 @@ public final class BatchReads {
       String persistenceId, long lastSequenceNr) {
     long highest = table.partitions().highestOf(lastSequenceNr);
     return readBatchIn(persistenceId, highest, lastSequenceNr)
-        .thenCompose(
-            found ->
-                found.isPresent() || highest == 0
-                    ? CompletableFuture.completedFuture(found)
-                    : readBatchIn(persistenceId, highest - 1, lastSequenceNr));
+        .thenCompose(found ->
+            found.isPresent() || highest == 0
+                ? CompletableFuture.completedFuture(found)
+                : readBatchIn(persistenceId, highest - 1, lastSequenceNr));
   }
 
   private CompletionStage<Optional<StoredBatch>> readBatchIn(
       String persistenceId, long partitionNr, long lastSequenceNr) {
     return selectBatch(persistenceId, partitionNr, lastSequenceNr, lastSequenceNr)
-        .thenCompose(
-            rows -> {
-              if (rows.isEmpty() || !HeaderColumns.isIn(rows.get(0))) {
-                return CompletableFuture.completedFuture(Optional.empty());
-              }
-              Tail batch = batchOf(rows.get(0), persistenceId);
-              return collectRows(persistenceId, partitionNr, batch.batchFirstSequenceNr(), batch)
-                  .thenApply(BatchRows::stored);
-            });
+        .thenCompose(rows -> {
+          if (rows.isEmpty() || !HeaderColumns.isIn(rows.get(0))) {
+            return CompletableFuture.completedFuture(Optional.empty());
+          }
+          Tail batch = batchOf(rows.get(0), persistenceId);
+          return collectRows(persistenceId, partitionNr, batch.batchFirstSequenceNr(), batch)
+              .thenApply(BatchRows::stored);
+        });
   }
 
   private CompletionStage<BatchRows> collectRows(
       String persistenceId, long partitionNr, long first, Tail batch) {
     return selectBatch(persistenceId, partitionNr, first, batch.sequenceNr())
-        .thenApply(
-            found -> {
-              BatchRows rows = new BatchRows(persistenceId, batch);
-              found.forEach(rows::add);
-              return rows;
-            });
+        .thenApply(found -> {
+          BatchRows rows = new BatchRows(persistenceId, batch);
+          found.forEach(rows::add);
+          return rows;
+        });
   }
 
   /**
@@ -290,9 +282,8 @@ public final class BatchReads {
   /** Whether a sequence number has a row without an event, from an epoch after the given one. */
   public CompletionStage<Boolean> isLaterFiller(String persistenceId, long sequenceNr, long epoch) {
     return headerOf(persistenceId, sequenceNr)
-        .thenApply(
-            row ->
-                epochOrZero(row) > epoch && HeaderColumns.read(row.orElseThrow()).columns() == 0);
+        .thenApply(row ->
+            epochOrZero(row) > epoch && HeaderColumns.read(row.orElseThrow()).columns() == 0);
   }
 
   private static long epochOrZero(Optional<Row> row) {
@@ -303,11 +294,10 @@ public final class BatchReads {
   private CompletionStage<Optional<Row>> headerOf(String persistenceId, long sequenceNr) {
     long highest = table.partitions().highestOf(Math.max(1, sequenceNr));
     return headerIn(persistenceId, highest, sequenceNr)
-        .thenCompose(
-            row ->
-                row.isPresent() || highest == 0
-                    ? CompletableFuture.completedFuture(row)
-                    : headerIn(persistenceId, highest - 1, sequenceNr));
+        .thenCompose(row ->
+            row.isPresent() || highest == 0
+                ? CompletableFuture.completedFuture(row)
+                : headerIn(persistenceId, highest - 1, sequenceNr));
   }
 
   private CompletionStage<Optional<Row>> headerIn(
@@ -315,15 +305,14 @@ public final class BatchReads {
     BoundStatement select =
         statements.get(EventsTable.SELECT_EPOCH).bind(persistenceId, partitionNr, sequenceNr);
     return readRow("read the epoch of", persistenceId, select)
-        .thenApply(
-            rows -> {
-              if (rows.isEmpty() || !HeaderColumns.isIn(rows.get(0))) {
-                return Optional.empty();
-              }
-              // Throws if the header was changed, because its write time is then no epoch.
-              HeaderColumns.read(persistenceId, rows.get(0));
-              return Optional.of(rows.get(0));
-            });
+        .thenApply(rows -> {
+          if (rows.isEmpty() || !HeaderColumns.isIn(rows.get(0))) {
+            return Optional.empty();
+          }
+          // Throws if the header was changed, because its write time is then no epoch.
+          HeaderColumns.read(persistenceId, rows.get(0));
+          return Optional.of(rows.get(0));
+        });
   }
 
   /** Finds the row only in the partition of a batch that begins with it. */

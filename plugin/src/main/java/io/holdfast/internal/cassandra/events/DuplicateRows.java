@@ -42,27 +42,24 @@ final class DuplicateRows {
     return endsWithinPartition
         ? completedFuture(null)
         : readFirstRow(persistenceId, partitionNr + 1, from, to)
-            .thenCompose(
-                newer ->
-                    newer.isEmpty()
-                        ? completedFuture(null)
-                        : fail(persistenceId, EventRows.sequenceNr(newer.get())));
+            .thenCompose(newer ->
+                newer.isEmpty()
+                    ? completedFuture(null)
+                    : fail(persistenceId, EventRows.sequenceNr(newer.get())));
   }
 
   /** Fails with the two partitions' numbers, and the statement that deletes the older rows. */
   <T> CompletionStage<T> fail(String persistenceId, long sequenceNr) {
     long lower = partitions.lowestOf(sequenceNr); // A row can be only here, or in the next one.
     return readFirstRow(persistenceId, lower + 1, /* from= */ 1, sequenceNr)
-        .thenCompose(
-            newer -> {
-              long firstDuplicate = newer.map(EventRows::sequenceNr).orElse(1L);
-              return readFirstRow(persistenceId, lower, firstDuplicate, sequenceNr)
-                  .thenApply(older -> deletion(persistenceId, lower, older, newer));
-            })
-        .thenApply(
-            deletion -> {
-              throw Damage.twice(persistenceId, sequenceNr, lower, deletion);
-            });
+        .thenCompose(newer -> {
+          long firstDuplicate = newer.map(EventRows::sequenceNr).orElse(1L);
+          return readFirstRow(persistenceId, lower, firstDuplicate, sequenceNr)
+              .thenApply(older -> deletion(persistenceId, lower, older, newer));
+        })
+        .thenApply(deletion -> {
+          throw Damage.twice(persistenceId, sequenceNr, lower, deletion);
+        });
   }
 
   private CompletionStage<Optional<Row>> readFirstRow(

@@ -121,11 +121,10 @@ public final class EventOutlines {
       long last = Math.min(to, first + rows - 1);
       Search window = new Search(persistenceId, first, this::note);
       return visitPages(window, last, table.partitions().highestOf(last), rows, ROW_BYTES)
-          .thenCompose(
-              unusable ->
-                  unusable == FINISHED
-                      ? after(last)
-                      : deletedTo.get().thenCompose(gone -> afterGap(first, last, unusable, gone)));
+          .thenCompose(unusable ->
+              unusable == FINISHED
+                  ? after(last)
+                  : deletedTo.get().thenCompose(gone -> afterGap(first, last, unusable, gone)));
     }
 
     private boolean note(long sequenceNr, String id, String type, EventHeader header) {
@@ -160,15 +159,14 @@ public final class EventOutlines {
       return CompletableFuture.completedFuture(next); // No partition has that row.
     }
     return visitPage(search, next, partitionNr, rows, rowBytes)
-        .thenCompose(
-            visited -> {
-              boolean wasEmpty = visited.next() == next;
-              long nextPartitionNr = wasEmpty ? partitionNr - 1 : partitionNr;
-              int nextRowBytes = Math.max(visited.largestRow(), ROW_BYTES);
-              return visited.isOver()
-                  ? CompletableFuture.completedFuture(visited.next())
-                  : visitPages(search, visited.next(), nextPartitionNr, PAGE_ROWS, nextRowBytes);
-            });
+        .thenCompose(visited -> {
+          boolean wasEmpty = visited.next() == next;
+          long nextPartitionNr = wasEmpty ? partitionNr - 1 : partitionNr;
+          int nextRowBytes = Math.max(visited.largestRow(), ROW_BYTES);
+          return visited.isOver()
+              ? CompletableFuture.completedFuture(visited.next())
+              : visitPages(search, visited.next(), nextPartitionNr, PAGE_ROWS, nextRowBytes);
+        });
   }
 
   private CompletionStage<Visited> visitPage(

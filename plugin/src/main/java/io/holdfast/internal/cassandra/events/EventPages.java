@@ -138,11 +138,10 @@ public final class EventPages implements PageCursor<EventRow> {
         size().need(table.budget().maxBytes()),
         reserved ->
             read(reserved.bytes())
-                .thenApply(
-                    page -> {
-                      reserved.resize(page.heldBytes());
-                      return page.rows();
-                    }));
+                .thenApply(page -> {
+                  reserved.resize(page.heldBytes());
+                  return page.rows();
+                }));
   }
 
   public PageSize size() {
@@ -255,15 +254,14 @@ public final class EventPages implements PageCursor<EventRow> {
   private CompletionStage<Void> explain(List<Gap> gaps) {
     return readDeletedTo
         .get()
-        .thenAccept(
-            to -> {
-              for (Gap gap : gaps) {
-                if (gap.last() > to) {
-                  throw Damage.gap(persistenceId, Math.max(gap.first(), to + 1), gap.last());
-                }
-              }
-              foundDeletedTo = Math.max(foundDeletedTo, to);
-            });
+        .thenAccept(to -> {
+          for (Gap gap : gaps) {
+            if (gap.last() > to) {
+              throw Damage.gap(persistenceId, Math.max(gap.first(), to + 1), gap.last());
+            }
+          }
+          foundDeletedTo = Math.max(foundDeletedTo, to);
+        });
   }
 
   /** The cursor is asked, too: Cassandra may announce more pages after the range's last row. */

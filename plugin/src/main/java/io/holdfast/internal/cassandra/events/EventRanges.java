@@ -196,11 +196,10 @@ public final class EventRanges {
         reading.pages().read(room).thenCombine(deletion, (page, known) -> page);
     freeRoom -= room;
     inFlight++;
-    read.whenComplete(
-        (page, failed) -> {
-          arrived(reading, room, page, failed);
-          sendOrFinish();
-        });
+    read.whenComplete((page, failed) -> {
+      arrived(reading, room, page, failed);
+      sendOrFinish();
+    });
   }
 
   private synchronized void arrived(

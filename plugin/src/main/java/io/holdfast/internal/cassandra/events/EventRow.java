@@ -110,20 +110,19 @@ public record EventRow(
 
   /** The same for a query, whose reader can skip the event by continuing from an offset. */
   public <T> CompletableFuture<T> named(CompletableFuture<T> read, @Nullable Offset after) {
-    return read.exceptionally(
-        failure -> {
-          Throwable cause = Stages.unwrap(failure);
-          throw new SerializationException(
-              "event %s of '%s' (type '%s') cannot be read: %s%s"
-                  .formatted(
-                      sequenceNr,
-                      persistenceId,
-                      type(),
-                      cause,
-                      after == null ? "" : ". To skip it, continue from offset " + after),
-              cause,
-              after);
-        });
+    return read.exceptionally(failure -> {
+      Throwable cause = Stages.unwrap(failure);
+      throw new SerializationException(
+          "event %s of '%s' (type '%s') cannot be read: %s%s"
+              .formatted(
+                  sequenceNr,
+                  persistenceId,
+                  type(),
+                  cause,
+                  after == null ? "" : ". To skip it, continue from offset " + after),
+          cause,
+          after);
+    });
   }
 
   /**

@@ -105,7 +105,8 @@ public final class EventsTable {
             meta_ser_manifest text,
             meta_payload blob,
             PRIMARY KEY ((persistence_id, partition_nr), seq_nr))
-          WITH read_repair = 'BLOCKING'"""
+          WITH read_repair = 'BLOCKING'\
+          """
               + TableDefinition.COMPACTION,
           "header blob"); // the column that a start adds to the tables of earlier builds
 
@@ -321,16 +322,15 @@ public final class EventsTable {
         statements.get(SELECT_KEYS).bind(persistenceId, partitionNr, 1L, deletedTo);
     return requests
         .send(keys.setPageSize(KEYS_TO_A_PAGE), "find deleted events of stream '%s'", persistenceId)
-        .thenCompose(
-            page -> {
-              Row row = page.one();
-              long found = row == null ? lowestFound : row.getLong("seq_nr");
-              // Go down to the first empty partition, but try both that may have `deletedTo`.
-              boolean mayGoOn = row != null || partitionNr > partitions.lowestOf(deletedTo);
-              return partitionNr > 0 && mayGoOn
-                  ? firstUndeleted(persistenceId, deletedTo, partitionNr - 1, found)
-                  : completedFuture(found);
-            });
+        .thenCompose(page -> {
+          Row row = page.one();
+          long found = row == null ? lowestFound : row.getLong("seq_nr");
+          // Go down to the first empty partition, but try both that may have `deletedTo`.
+          boolean mayGoOn = row != null || partitionNr > partitions.lowestOf(deletedTo);
+          return partitionNr > 0 && mayGoOn
+              ? firstUndeleted(persistenceId, deletedTo, partitionNr - 1, found)
+              : completedFuture(found);
+        });
   }
 
   /**

@@ -47,7 +47,8 @@ public final class RevocationsTable {
             revocation_id timeuuid,
             streams frozen<map<text, bigint>>,
             PRIMARY KEY (writer_id, revocation_id))
-          WITH read_repair = 'BLOCKING' AND gc_grace_seconds = 10800""");
+          WITH read_repair = 'BLOCKING' AND gc_grace_seconds = 10800\
+          """);
 
   // Each row is written once and deleted once, by writers whose clocks may differ. Fixed timestamps
   // order the two.
@@ -123,11 +124,10 @@ public final class RevocationsTable {
         .readAll(
             statements.get(SELECT_SEVERAL).bind(keys, limit).setPageSize(PAGE_ROWS),
             () -> "read the revocations of %s streams".formatted(keys.size()))
-        .thenCompose(
-            rows ->
-                rows.size() < limit
-                    ? completedFuture(rows.stream().map(RevocationsTable::revocation).toList())
-                    : readCopies(keys, Integer.MAX_VALUE));
+        .thenCompose(rows ->
+            rows.size() < limit
+                ? completedFuture(rows.stream().map(RevocationsTable::revocation).toList())
+                : readCopies(keys, Integer.MAX_VALUE));
   }
 
   /** Reads a whole partition. For an inbox, the key is the writer's id. */

@@ -63,7 +63,8 @@ public final class StreamsTable {
             checked_by uuid,
             bids set<frozen<tuple<timeuuid, bigint, bigint, bigint>>>,
             contested set<bigint>)
-          WITH read_repair = 'BLOCKING'"""
+          WITH read_repair = 'BLOCKING'\
+          """
               + TableDefinition.COMPACTION,
           "properties text", // From here on: the columns that a start adds to older tables.
           "births set<frozen<tuple<timeuuid, bigint>>>",
@@ -336,13 +337,11 @@ public final class StreamsTable {
             : statements.get(SELECT).bind(ids, ids.size()).setPageSize(ids.size());
     return requests
         .readAll(select, () -> "read the owners of %s streams".formatted(ids.size()))
-        .thenApply(
-            rows -> {
-              Map<String, StreamOwnership> byId = new HashMap<>();
-              rows.forEach(
-                  row -> ownership(row).ifPresent(found -> byId.put(row.getString(0), found)));
-              return byId;
-            });
+        .thenApply(rows -> {
+          Map<String, StreamOwnership> byId = new HashMap<>();
+          rows.forEach(row -> ownership(row).ifPresent(found -> byId.put(row.getString(0), found)));
+          return byId;
+        });
   }
 
   /** The id in a row of a list; empty if the row has only its key, see {@link #ownership}. */

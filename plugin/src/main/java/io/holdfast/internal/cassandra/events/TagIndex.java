@@ -158,11 +158,10 @@ final class TagIndex {
     int sign = end < start ? -1 : 1;
     return LongStream.rangeClosed(0, Math.abs(end / BLOCK_ROWS - start / BLOCK_ROWS))
         .map(blocksPassed -> start / BLOCK_ROWS + sign * blocksPassed)
-        .flatMap(
-            blockNr ->
-                block(id, blockNr).candidates(query).stream()
-                    .mapToLong(offset -> sign * (blockNr * BLOCK_ROWS + offset))
-                    .sorted())
+        .flatMap(blockNr ->
+            block(id, blockNr).candidates(query).stream()
+                .mapToLong(offset -> sign * (blockNr * BLOCK_ROWS + offset))
+                .sorted())
         .filter(signed -> sign * start <= signed && signed <= sign * end)
         .map(Math::abs);
   }

@@ -32,28 +32,26 @@ final class TailSearch {
     // With partitions of 100, row 105 is in partition 0 if its batch began at 98.
     long low = Math.max(partitions.after(head), partitions.lowestOf(deletedTo + 1));
     return gallop(low, Tail.NONE, /* step= */ 0)
-        .thenCompose(
-            tail ->
-                isNone(tail) && low < partitions.after(deletedTo)
-                    ? gallop(low + 1, Tail.NONE, /* step= */ 0)
-                    : completedFuture(tail));
+        .thenCompose(tail ->
+            isNone(tail) && low < partitions.after(deletedTo)
+                ? gallop(low + 1, Tail.NONE, /* step= */ 0)
+                : completedFuture(tail));
   }
 
   /** Searches forward. {@code best} is the last batch of {@code partition - step}, if any. */
   private CompletionStage<Tail> gallop(long partition, Tail best, long step) {
     return lastOf
         .apply(partition)
-        .thenCompose(
-            tail -> {
-              if (isNone(tail)) {
-                return bisect(partition - step, partition, best);
-              }
-              if (hasRoom(partition, tail)) {
-                return completedFuture(tail);
-              }
-              long nextStep = step == 0 ? 1 : step * 2;
-              return gallop(partition + nextStep, tail, nextStep);
-            });
+        .thenCompose(tail -> {
+          if (isNone(tail)) {
+            return bisect(partition - step, partition, best);
+          }
+          if (hasRoom(partition, tail)) {
+            return completedFuture(tail);
+          }
+          long nextStep = step == 0 ? 1 : step * 2;
+          return gallop(partition + nextStep, tail, nextStep);
+        });
   }
 
   /** The partition {@code full} has the batch {@code best}, and {@code empty} has no rows. */
@@ -64,13 +62,12 @@ final class TailSearch {
     long middle = full + (empty - full) / 2;
     return lastOf
         .apply(middle)
-        .thenCompose(
-            tail -> {
-              if (isNone(tail)) {
-                return bisect(full, middle, best);
-              }
-              return hasRoom(middle, tail) ? completedFuture(tail) : bisect(middle, empty, tail);
-            });
+        .thenCompose(tail -> {
+          if (isNone(tail)) {
+            return bisect(full, middle, best);
+          }
+          return hasRoom(middle, tail) ? completedFuture(tail) : bisect(middle, empty, tail);
+        });
   }
 
   private static boolean isNone(Tail tail) {

@@ -29,7 +29,8 @@ public final class TransactionsTable {
             transaction_id uuid PRIMARY KEY,
             committed boolean,
             decided_at timestamp)
-          WITH read_repair = 'BLOCKING'"""
+          WITH read_repair = 'BLOCKING'\
+          """
               + TableDefinition.COMPACTION);
 
   private static final TableStatement INSERT =
@@ -56,9 +57,8 @@ public final class TransactionsTable {
     return wanted == Decision.COMMIT
         ? insert(transaction, wanted)
         : read(transaction)
-            .thenCompose(
-                found ->
-                    found.isPresent() ? completedFuture(found.get()) : insert(transaction, wanted));
+            .thenCompose(found ->
+                found.isPresent() ? completedFuture(found.get()) : insert(transaction, wanted));
   }
 
   /** The first decision counts, whichever attempt has stored it. */
@@ -69,11 +69,10 @@ public final class TransactionsTable {
             statements.get(INSERT).bind(transaction, commits, Instant.now()),
             () -> (commits ? "commit" : "abort") + " transaction " + transaction)
         .thenApply(RequestRetries.Answer::result)
-        .thenApply(
-            result ->
-                result.wasApplied()
-                    ? wanted
-                    : decision(requireNonNull(result.one(), "the transaction's row")));
+        .thenApply(result ->
+            result.wasApplied()
+                ? wanted
+                : decision(requireNonNull(result.one(), "the transaction's row")));
   }
 
   public CompletionStage<Optional<Decision>> read(UUID transaction) {

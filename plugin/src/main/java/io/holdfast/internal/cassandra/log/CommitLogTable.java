@@ -79,7 +79,8 @@ public final class CommitLogTable {
             lane_header blob,
             lane_entries map<bigint, blob>,
             PRIMARY KEY ((writer_id, bucket), position))
-          WITH read_repair = 'BLOCKING'"""
+          WITH read_repair = 'BLOCKING'\
+          """
               + TableDefinition.COMPACTION,
           "batch_entries blob",
           "adopted_entries blob",
@@ -233,15 +234,14 @@ public final class CommitLogTable {
       return readAllColumns(writer, from, maxRows, lanes);
     }
     return select(SELECT_BY_LANE, writer, from, maxRows, lanes)
-        .thenCompose(
-            page -> {
-              List<LogRow> found = rowsByLane(writer, page.currentPage(), from, lanes);
-              if (found == null || (found.isEmpty() && page.hasMorePages())) {
-                return readAllColumns(writer, from, maxRows, lanes);
-              }
-              return completedFuture(
-                  pageOf(found, page.hasMorePages(), from, maxRows, /* storedTo= */ 0)); // No gap.
-            });
+        .thenCompose(page -> {
+          List<LogRow> found = rowsByLane(writer, page.currentPage(), from, lanes);
+          if (found == null || (found.isEmpty() && page.hasMorePages())) {
+            return readAllColumns(writer, from, maxRows, lanes);
+          }
+          return completedFuture(
+              pageOf(found, page.hasMorePages(), from, maxRows, /* storedTo= */ 0)); // No gap.
+        });
   }
 
   /** Like {@link #read(UUID, long)}, for a caller that needs few rows. */
@@ -290,21 +290,19 @@ public final class CommitLogTable {
   private CompletionStage<LogPage> readAllColumns(
       UUID writer, long from, int maxRows, Lanes lanes) {
     return select(SELECT, writer, from, maxRows, lanes)
-        .thenCompose(
-            page -> {
-              LogPage first =
-                  decode(writer, page.currentPage(), page.hasMorePages(), from, maxRows, lanes);
-              if (!first.rows().isEmpty() || !page.hasMorePages()) {
-                return completedFuture(first);
-              }
-              // The first row is missing. Later pages may show up to where rows must be stored.
-              return requests
-                  .readRest(page, () -> "read the log of writer " + writer)
-                  .thenApply(
-                      rest -> decode(writer, rest, /* hasMore= */ false, from, maxRows, lanes))
-                  .thenApply(rest -> Math.max(rest.storedTo(), first.storedTo()))
-                  .thenApply(storedTo -> new LogPage(List.of(), /* isLast= */ true, storedTo));
-            });
+        .thenCompose(page -> {
+          LogPage first =
+              decode(writer, page.currentPage(), page.hasMorePages(), from, maxRows, lanes);
+          if (!first.rows().isEmpty() || !page.hasMorePages()) {
+            return completedFuture(first);
+          }
+          // The first row is missing. Later pages may show up to where rows must be stored.
+          return requests
+              .readRest(page, () -> "read the log of writer " + writer)
+              .thenApply(rest -> decode(writer, rest, /* hasMore= */ false, from, maxRows, lanes))
+              .thenApply(rest -> Math.max(rest.storedTo(), first.storedTo()))
+              .thenApply(storedTo -> new LogPage(List.of(), /* isLast= */ true, storedTo));
+        });
   }
 
   /**
@@ -374,17 +372,16 @@ public final class CommitLogTable {
     var scan = statements.get(SCAN).bind(writer, bucketOf(from), from).setPageSize(1);
     return requests
         .send(scan, "search the log of writer %s", writer)
-        .thenCompose(
-            page -> {
-              Row row = page.one();
-              if (row == null) {
-                return completedFuture(OptionalLong.empty());
-              }
-              long position = row.getLong(POSITION);
-              return isWhole(writer, row)
-                  ? completedFuture(OptionalLong.of(position))
-                  : find(writer, position + 1);
-            });
+        .thenCompose(page -> {
+          Row row = page.one();
+          if (row == null) {
+            return completedFuture(OptionalLong.empty());
+          }
+          long position = row.getLong(POSITION);
+          return isWhole(writer, row)
+              ? completedFuture(OptionalLong.of(position))
+              : find(writer, position + 1);
+        });
   }
 
   /**
@@ -443,11 +440,10 @@ public final class CommitLogTable {
    */
   public CompletionStage<Void> beginAt(UUID writer, long position) {
     return readOne(writer, position - 1)
-        .thenCompose(
-            last ->
-                last.isEmpty()
-                    ? completedFuture(null)
-                    : insert(writer, beginRow(position, last.get().loggedAt()), position));
+        .thenCompose(last ->
+            last.isEmpty()
+                ? completedFuture(null)
+                : insert(writer, beginRow(position, last.get().loggedAt()), position));
   }
 
   private static LogRow beginRow(long position, Instant loggedAt) {
@@ -479,15 +475,13 @@ public final class CommitLogTable {
     long end = Math.min(to, (bucket + 1) * BUCKET_SIZE);
     return copies
         .delete(writer, bucket * BUCKET_SIZE, end)
-        .thenCompose(
-            deleted ->
-                requests.send(
-                    statements.get(DELETE).bind(writer, bucket, end),
-                    "delete rows of the log of writer %s",
-                    writer))
-        .thenCompose(
-            deleted ->
-                end == to ? completedFuture(null) : deleteFrom(writer, bucket + 1, to, copies));
+        .thenCompose(deleted ->
+            requests.send(
+                statements.get(DELETE).bind(writer, bucket, end),
+                "delete rows of the log of writer %s",
+                writer))
+        .thenCompose(deleted ->
+            end == to ? completedFuture(null) : deleteFrom(writer, bucket + 1, to, copies));
   }
 
   /**
@@ -500,9 +494,8 @@ public final class CommitLogTable {
     }
     long middle = (low + high) / 2;
     return contains(writer, (middle + 1) * BUCKET_SIZE - 1)
-        .thenCompose(
-            hasRows ->
-                hasRows ? firstBucket(writer, low, middle) : firstBucket(writer, middle + 1, high));
+        .thenCompose(hasRows ->
+            hasRows ? firstBucket(writer, low, middle) : firstBucket(writer, middle + 1, high));
   }
 
   /**
@@ -527,20 +520,18 @@ public final class CommitLogTable {
    */
   public CompletionStage<Long> readEnd(UUID writer, long near) {
     return selectLast(writer, bucketOf(near), Long.MAX_VALUE)
-        .thenCompose(
-            page -> {
-              Row last = page.one();
-              if (last == null || !isLastOfLog(writer, last)) {
-                return readEnd(writer);
-              }
-              long position = last.getLong(POSITION);
-              long settledTo = settledTo(writer, last);
-              return settledTo == position // Then no gap is before it.
-                  ? completedFuture(position + 1)
-                  : readBegin(writer)
-                      .thenCompose(
-                          begin -> readToEnd(writer, Math.max(begin.position(), settledTo)));
-            });
+        .thenCompose(page -> {
+          Row last = page.one();
+          if (last == null || !isLastOfLog(writer, last)) {
+            return readEnd(writer);
+          }
+          long position = last.getLong(POSITION);
+          long settledTo = settledTo(writer, last);
+          return settledTo == position // Then no gap is before it.
+              ? completedFuture(position + 1)
+              : readBegin(writer)
+                  .thenCompose(begin -> readToEnd(writer, Math.max(begin.position(), settledTo)));
+        });
   }
 
   private static boolean isLastOfLog(UUID writer, Row lastOfBucket) {
@@ -556,11 +547,10 @@ public final class CommitLogTable {
 
   private CompletionStage<Long> readToEnd(UUID writer, long from) {
     return read(writer, from)
-        .thenCompose(
-            page -> {
-              long end = from + page.rows().size();
-              return page.isLast() ? completedFuture(end) : readToEnd(writer, end);
-            });
+        .thenCompose(page -> {
+          long end = from + page.rows().size();
+          return page.isLast() ? completedFuture(end) : readToEnd(writer, end);
+        });
   }
 
   /**
@@ -570,29 +560,27 @@ public final class CommitLogTable {
   private CompletionStage<Long> findLastSettledTo(
       UUID writer, long foundSoFar, long passedBucket, long step) {
     return readSettledTo(writer, passedBucket + step, Long.MAX_VALUE)
-        .thenCompose(
-            found -> {
-              if (found > 0) {
-                return findLastSettledTo(writer, found, passedBucket + step, step * 2);
-              }
-              return step > 1
-                  ? findLastSettledTo(writer, foundSoFar, passedBucket, 1)
-                  : completedFuture(foundSoFar);
-            });
+        .thenCompose(found -> {
+          if (found > 0) {
+            return findLastSettledTo(writer, found, passedBucket + step, step * 2);
+          }
+          return step > 1
+              ? findLastSettledTo(writer, foundSoFar, passedBucket, 1)
+              : completedFuture(foundSoFar);
+        });
   }
 
   /** The {@code settled_to} of a bucket's last whole row; 0 if it has none. */
   private CompletionStage<Long> readSettledTo(UUID writer, long bucket, long before) {
     return selectLast(writer, bucket, before)
-        .thenCompose(
-            page -> {
-              Row last = page.one();
-              if (last == null) {
-                return completedFuture(0L);
-              }
-              return isWhole(writer, last)
-                  ? completedFuture(settledTo(writer, last))
-                  : readSettledTo(writer, bucket, last.getLong(POSITION));
-            });
+        .thenCompose(page -> {
+          Row last = page.one();
+          if (last == null) {
+            return completedFuture(0L);
+          }
+          return isWhole(writer, last)
+              ? completedFuture(settledTo(writer, last))
+              : readSettledTo(writer, bucket, last.getLong(POSITION));
+        });
   }
 }

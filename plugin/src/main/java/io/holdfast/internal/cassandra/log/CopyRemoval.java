@@ -154,13 +154,12 @@ public final class CopyRemoval {
 
     private CompletionStage<Void> removePages(TableScan<List<LogEntry>> scan) {
       return scan.next()
-          .thenCompose(
-              page -> {
-                List<LogEntry> batches = page.stream().flatMap(List::stream).distinct().toList();
-                return page.isEmpty()
-                    ? completedFuture(null)
-                    : copies.remove(batches).thenCompose(removed -> removePages(scan));
-              });
+          .thenCompose(page -> {
+            List<LogEntry> batches = page.stream().flatMap(List::stream).distinct().toList();
+            return page.isEmpty()
+                ? completedFuture(null)
+                : copies.remove(batches).thenCompose(removed -> removePages(scan));
+          });
     }
 
     private void addKnown(LogEntry batch) {

@@ -53,7 +53,8 @@ public final class EventCopiesTable {
             copies map<bigint, blob>,
             lane_copies map<bigint, blob>,
             PRIMARY KEY ((writer_id, bucket), position))
-          WITH read_repair = 'BLOCKING'"""
+          WITH read_repair = 'BLOCKING'\
+          """
               + TableDefinition.COMPACTION,
           "lane_copies map<bigint, blob>");
 
@@ -146,13 +147,12 @@ public final class EventCopiesTable {
       }
       bytesInFlight.addAndGet(write.bytes);
       send(write, /* isRemoval= */ false)
-          .whenComplete(
-              (stored, failure) -> {
-                bytesInFlight.addAndGet(-write.bytes);
-                if (failure != null) {
-                  lost.accept(write.copyCount);
-                }
-              });
+          .whenComplete((stored, failure) -> {
+            bytesInFlight.addAndGet(-write.bytes);
+            if (failure != null) {
+              lost.accept(write.copyCount);
+            }
+          });
     }
   }
 

@@ -123,15 +123,14 @@ public final class LogAnnex {
     for (int i = 0; i < cells.size(); i++) {
       ByteBuffer value = cells.value(i);
       int kind = value.remaining() < POINTER_BYTES ? -1 : value.get();
-      KINDS.forEach(
-          (known, number) -> {
-            if (number == kind) {
-              long batch = value.getLong();
-              UUID log = new UUID(value.getLong(), value.getLong());
-              pointers.add(
-                  new BatchPointer(writer, row.getLong(0), batch, known, log, value.getLong()));
-            }
-          });
+      KINDS.forEach((known, number) -> {
+        if (number == kind) {
+          long batch = value.getLong();
+          UUID log = new UUID(value.getLong(), value.getLong());
+          pointers.add(
+              new BatchPointer(writer, row.getLong(0), batch, known, log, value.getLong()));
+        }
+      });
     }
     return pointers;
   }
@@ -174,15 +173,13 @@ public final class LogAnnex {
             select.setPageSize(isWhole ? WHOLE_SUMMARIES_PER_PAGE : most),
             "read the summaries of the log of writer %s",
             writer)
-        .thenApply(
-            page -> {
-              List<StoredSummary> found = new ArrayList<>();
-              page.currentPage()
-                  .forEach(
-                      row ->
-                          found.add(summary(row, isWhole ? allCells(row) : selected(row, cells))));
-              return found;
-            });
+        .thenApply(page -> {
+          List<StoredSummary> found = new ArrayList<>();
+          page.currentPage()
+              .forEach(
+                  row -> found.add(summary(row, isWhole ? allCells(row) : selected(row, cells))));
+          return found;
+        });
   }
 
   /** The summary that ends last in a position's section. The read repairs all of its cells. */

@@ -39,7 +39,8 @@ public final class UnloggedBatchesTable {
             adopted_by timeuuid,
             adopted_at bigint,
             PRIMARY KEY (persistence_id, epoch))
-          WITH read_repair = 'BLOCKING'"""
+          WITH read_repair = 'BLOCKING'\
+          """
               + TableDefinition.COMPACTION,
           "adopted_by timeuuid",
           "adopted_at bigint");
@@ -123,11 +124,10 @@ public final class UnloggedBatchesTable {
     return requests
         .inLimits()
         .readPartitions(List.copyOf(persistenceIds), this::readFirstRows)
-        .thenApply(
-            rows ->
-                rows.stream()
-                    .map(row -> requireNonNull(row.getString(0), "persistence_id"))
-                    .collect(Collectors.toSet()));
+        .thenApply(rows ->
+            rows.stream()
+                .map(row -> requireNonNull(row.getString(0), "persistence_id"))
+                .collect(Collectors.toSet()));
   }
 
   private CompletionStage<List<Row>> readFirstRows(List<String> ids) {

@@ -74,7 +74,8 @@ public final class WritersTable {
             candidates map<timeuuid, frozen<tuple<timestamp, text, int>>>,
             summary frozen<map<bigint, timeuuid>>,
             PRIMARY KEY (bucket, number))
-          WITH read_repair = 'BLOCKING'""",
+          WITH read_repair = 'BLOCKING'\
+          """,
           "schema_version int",
           "idle_at bigint",
           "closed boolean",
@@ -169,25 +170,23 @@ public final class WritersTable {
   public CompletionStage<Optional<List<Candidate>>> readCandidates(long number) {
     String operation = "read the candidates for number " + number;
     return send(operation, SELECT_CANDIDATES, bucketOf(number), number)
-        .thenApply(
-            page -> {
-              Row row = page.one();
-              return row != null && isEntry(row)
-                  ? Optional.empty()
-                  : Optional.of(row == null ? List.of() : candidates(row));
-            });
+        .thenApply(page -> {
+          Row row = page.one();
+          return row != null && isEntry(row)
+              ? Optional.empty()
+              : Optional.of(row == null ? List.of() : candidates(row));
+        });
   }
 
   private static List<Candidate> candidates(Row row) {
     List<Candidate> candidates = new ArrayList<>();
     requireNonNull(row.getMap("candidates", UUID.class, TupleValue.class), "candidates")
-        .forEach(
-            (id, values) -> {
-              Instant startedAt = requireNonNull(values.getInstant(0));
-              String address = requireNonNullElse(values.getString(1), "");
-              int schemaVersion = values.getInt(2);
-              candidates.add(new Candidate(id, startedAt, address, schemaVersion));
-            });
+        .forEach((id, values) -> {
+          Instant startedAt = requireNonNull(values.getInstant(0));
+          String address = requireNonNullElse(values.getString(1), "");
+          int schemaVersion = values.getInt(2);
+          candidates.add(new Candidate(id, startedAt, address, schemaVersion));
+        });
     return candidates;
   }
 
@@ -243,16 +242,15 @@ public final class WritersTable {
     String operation = "store the time skew of writer " + number;
     Map<Long, UUID> value = WritersKeys.encodeSkew(writer, skew);
     return send(operation, SELECT_ONE, bucketOf(number), number)
-        .thenCompose(
-            page -> {
-              Row row = page.one();
-              if (row == null || !writer.equals(row.getUuid("writer_id"))) {
-                return completedFuture(null);
-              }
-              long writeTime = row.getLong("entered") + skew.rank();
-              return send(operation, UPDATE_SKEW, writeTime, value, bucketOf(number), number)
-                  .thenApply(stored -> null);
-            });
+        .thenCompose(page -> {
+          Row row = page.one();
+          if (row == null || !writer.equals(row.getUuid("writer_id"))) {
+            return completedFuture(null);
+          }
+          long writeTime = row.getLong("entered") + skew.rank();
+          return send(operation, UPDATE_SKEW, writeTime, value, bucketOf(number), number)
+              .thenApply(stored -> null);
+        });
   }
 
   /** Ends a log. It is {@code closed} if others end it while the writer may still be alive. */
@@ -289,21 +287,20 @@ public final class WritersTable {
       Object... values) {
     String operation = verb + " writer " + number;
     return send(operation, SELECT_ONE, bucketOf(number), number)
-        .thenCompose(
-            page -> {
-              Row row = page.one();
-              if (row == null || !writer.equals(row.getUuid("writer_id"))) {
-                return completedFuture(false);
-              }
-              if (!isNeeded.test(toEntry(row))) {
-                return completedFuture(true);
-              }
-              List<Object> bound = new ArrayList<>(); // in the order of updateOf()'s markers
-              bound.add(nextWriteTime(row));
-              bound.addAll(List.of(values));
-              bound.addAll(List.of(bucketOf(number), number));
-              return send(operation, statement, bound.toArray()).thenApply(stored -> true);
-            });
+        .thenCompose(page -> {
+          Row row = page.one();
+          if (row == null || !writer.equals(row.getUuid("writer_id"))) {
+            return completedFuture(false);
+          }
+          if (!isNeeded.test(toEntry(row))) {
+            return completedFuture(true);
+          }
+          List<Object> bound = new ArrayList<>(); // in the order of updateOf()'s markers
+          bound.add(nextWriteTime(row));
+          bound.addAll(List.of(values));
+          bound.addAll(List.of(bucketOf(number), number));
+          return send(operation, statement, bound.toArray()).thenApply(stored -> true);
+        });
   }
 
   /** Cassandra's time, but after the write times of the writer's id and of its last heartbeat. */
@@ -333,11 +330,10 @@ public final class WritersTable {
     return requests
         .readAll(
             statements.get(SELECT_SEVERAL).bind(bucket, asked), () -> "read the list of writers")
-        .thenCompose(
-            rows -> {
-              rows.forEach(row -> entry(row).ifPresent(found::add));
-              return readEntries(numbers.tailSet(asked.get(asked.size() - 1), false), found);
-            });
+        .thenCompose(rows -> {
+          rows.forEach(row -> entry(row).ifPresent(found::add));
+          return readEntries(numbers.tailSet(asked.get(asked.size() - 1), false), found);
+        });
   }
 
   public CompletionStage<Void> writeSummary(List<RegisteredWriter> entries) {
@@ -348,16 +344,15 @@ public final class WritersTable {
   /** The entries that the summary names; none if it does not match the list any more. */
   public CompletionStage<List<RegisteredWriter>> readSummary() {
     return send("read the summary of the writers", SELECT_SUMMARY)
-        .thenCompose(
-            page -> {
-              Row row = page.one();
-              Map<Long, UUID> ids =
-                  row == null
-                      ? Map.of()
-                      : requireNonNull(row.getMap(0, Long.class, UUID.class), "summary");
-              return readEntries(ids.keySet())
-                  .thenApply(entries -> idsOf(entries).equals(ids) ? entries : List.of());
-            });
+        .thenCompose(page -> {
+          Row row = page.one();
+          Map<Long, UUID> ids =
+              row == null
+                  ? Map.of()
+                  : requireNonNull(row.getMap(0, Long.class, UUID.class), "summary");
+          return readEntries(ids.keySet())
+              .thenApply(entries -> idsOf(entries).equals(ids) ? entries : List.of());
+        });
   }
 
   private static Map<Long, UUID> idsOf(List<RegisteredWriter> entries) {
@@ -369,17 +364,16 @@ public final class WritersTable {
   /** The entries of the first page from that number on, up to the first gap. */
   public CompletionStage<List<RegisteredWriter>> read(long from) {
     return send("read the list of writers", SELECT_FROM, bucketOf(from), from)
-        .thenApply(
-            page -> {
-              List<RegisteredWriter> writers = new ArrayList<>();
-              for (Row row : page.currentPage()) {
-                if (row.getLong("number") != from + writers.size() || !isEntry(row)) {
-                  break;
-                }
-                writers.add(toEntry(row));
-              }
-              return writers;
-            });
+        .thenApply(page -> {
+          List<RegisteredWriter> writers = new ArrayList<>();
+          for (Row row : page.currentPage()) {
+            if (row.getLong("number") != from + writers.size() || !isEntry(row)) {
+              break;
+            }
+            writers.add(toEntry(row));
+          }
+          return writers;
+        });
   }
 
   /** All entries, also those after a missing number. */
@@ -392,11 +386,10 @@ public final class WritersTable {
         .readAll(
             statements.get(SELECT_FROM).bind(bucket, RegisteredWriter.FIRST_NUMBER),
             () -> "read the list of writers")
-        .thenCompose(
-            rows -> {
-              rows.forEach(row -> listed(row).ifPresent(found::add));
-              return rows.isEmpty() ? completedFuture(found) : readBuckets(bucket + 1, found);
-            });
+        .thenCompose(rows -> {
+          rows.forEach(row -> listed(row).ifPresent(found::add));
+          return rows.isEmpty() ? completedFuture(found) : readBuckets(bucket + 1, found);
+        });
   }
 
   public CompletionStage<Optional<RegisteredWriter>> readOne(long number) {
@@ -420,9 +413,8 @@ public final class WritersTable {
     String address = requireNonNullElse(row.getString("address"), "");
     Instant retiredAt = row.getInstant("retired_at");
     return entry(row)
-        .map(
-            entry ->
-                new WriterRow(entry, address, startedAt(row), retiredAt, skew(row, entry.id())));
+        .map(entry ->
+            new WriterRow(entry, address, startedAt(row), retiredAt, skew(row, entry.id())));
   }
 
   private static TimeSkew skew(Row row, UUID writer) {

@@ -79,16 +79,15 @@ public final class ReadAhead<T> implements AutoCloseable {
     ahead = null;
     Reservation reservation = page.reservation();
     return page.items()
-        .thenCompose(
-            items -> {
-              if (items.isEmpty()) {
-                free(reservation);
-                return next();
-              }
-              inUse = new InUse(reservation, nanoTime.getAsLong());
-              readAhead();
-              return completedFuture(Optional.of(items));
-            });
+        .thenCompose(items -> {
+          if (items.isEmpty()) {
+            free(reservation);
+            return next();
+          }
+          inUse = new InUse(reservation, nanoTime.getAsLong());
+          readAhead();
+          return completedFuture(Optional.of(items));
+        });
   }
 
   public void release() {

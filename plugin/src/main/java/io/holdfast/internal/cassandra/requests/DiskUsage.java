@@ -29,12 +29,11 @@ public final class DiskUsage {
   public CompletionStage<List<String>> readFullNodes() {
     return requests
         .readAll(SELECT, () -> "read the disk usage of Cassandra's nodes")
-        .thenApply(
-            rows ->
-                rows.stream()
-                    .filter(row -> HIGH.contains(String.valueOf(row.getString("disk_usage"))))
-                    .map(row -> requireNonNull(row.getInetAddress("address"), "address"))
-                    .map(InetAddress::getHostAddress)
-                    .toList());
+        .thenApply(rows ->
+            rows.stream()
+                .filter(row -> HIGH.contains(String.valueOf(row.getString("disk_usage"))))
+                .map(row -> requireNonNull(row.getInetAddress("address"), "address"))
+                .map(InetAddress::getHostAddress)
+                .toList());
   }
 }

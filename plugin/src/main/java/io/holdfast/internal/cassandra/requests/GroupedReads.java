@@ -79,12 +79,11 @@ public final class GroupedReads {
                 reads.size() == 1
                     ? "read the %s of %s '%s'".formatted(content, kind, first)
                     : "read the %ss of %s %ss".formatted(content, reads.size(), kind))
-        .whenComplete(
-            (rows, failure) -> {
-              onRequestEnd.run();
-              // Work that the callers share, such as a fence read, begins when all have their rows.
-              DeferredActions.runAfter(() -> answer(reads, rows, failure));
-            });
+        .whenComplete((rows, failure) -> {
+          onRequestEnd.run();
+          // Work that the callers share, such as a fence read, begins when all have their rows.
+          DeferredActions.runAfter(() -> answer(reads, rows, failure));
+        });
   }
 
   /**

@@ -91,13 +91,12 @@ public final class GroupedWrites {
     writes.forEach(write -> rows.addAll(write.rows));
     requests
         .write(rows, /* partitions= */ true, () -> "write to %s streams".formatted(writes.size()))
-        .whenComplete(
-            (stored, failure) -> {
-              onAnswer.accept(stored, failure);
-              // The writes' follow-up requests are deferred until all are finished, so that they
-              // can be grouped, too.
-              DeferredActions.runAfter(() -> writes.forEach(write -> finish(write, failure)));
-            });
+        .whenComplete((stored, failure) -> {
+          onAnswer.accept(stored, failure);
+          // The writes' follow-up requests are deferred until all are finished, so that they
+          // can be grouped, too.
+          DeferredActions.runAfter(() -> writes.forEach(write -> finish(write, failure)));
+        });
   }
 
   /** Completes a write, or sends it again alone if its group was refused. */

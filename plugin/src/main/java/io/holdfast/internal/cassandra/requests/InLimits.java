@@ -33,10 +33,9 @@ public record InLimits(int partitions, int rows) {
 
   private static int lowest(List<ServerSettings> servers, String guardrail) {
     return servers.stream()
-        .flatMap(
-            server ->
-                Stream.of("_warn_threshold", "_fail_threshold")
-                    .map(kind -> server.guardrails().getOrDefault(guardrail + kind, "")))
+        .flatMap(server ->
+            Stream.of("_warn_threshold", "_fail_threshold")
+                .map(kind -> server.guardrails().getOrDefault(guardrail + kind, "")))
         .mapToInt(value -> (int) Math.min(ServerSettings.parseLimit(value), Integer.MAX_VALUE))
         .filter(limit -> limit > 0)
         .min()

@@ -283,23 +283,22 @@ public final class Requests {
     boolean conditional = isConditional(statement);
     Sent sent = new Sent(isSpread, conditional, /* speculative= */ speculates && !conditional);
     return execute(statement, sent, rule)
-        .handle(
-            (answer, failure) -> {
-              if (failure == null) {
-                if (settings.consistency().level.equals(statement.getConsistencyLevel())) {
-                  onQuorum.run();
-                }
-                return answer;
-              }
-              Throwable cause = Stages.unwrap(failure);
-              StorageException translated = Failures.translate(operation.get(), cause, sent);
-              // A request's own timeout is too short to show that Cassandra has a problem.
-              if (statement.getTimeout() == null || !(cause instanceof DriverTimeoutException)) {
-                Failures.problem(cause)
-                    .ifPresent(problem -> problems.accept(problem, translated.getMessage()));
-              }
-              throw translated;
-            });
+        .handle((answer, failure) -> {
+          if (failure == null) {
+            if (settings.consistency().level.equals(statement.getConsistencyLevel())) {
+              onQuorum.run();
+            }
+            return answer;
+          }
+          Throwable cause = Stages.unwrap(failure);
+          StorageException translated = Failures.translate(operation.get(), cause, sent);
+          // A request's own timeout is too short to show that Cassandra has a problem.
+          if (statement.getTimeout() == null || !(cause instanceof DriverTimeoutException)) {
+            Failures.problem(cause)
+                .ifPresent(problem -> problems.accept(problem, translated.getMessage()));
+          }
+          throw translated;
+        });
   }
 
   /**
@@ -310,11 +309,10 @@ public final class Requests {
     try {
       boolean hasOwnTimeout = statement.getTimeout() != null; // such as a health check
       return sendWithOneWriteTime(statement, sent, hasOwnTimeout ? SINGLE : rule)
-          .thenCompose(
-              answer ->
-                  answer.result().remaining() == 0 && answer.result().hasMorePages()
-                      ? execute(pageAfter(statement, answer.result()), sent, rule)
-                      : CompletableFuture.completedFuture(answer));
+          .thenCompose(answer ->
+              answer.result().remaining() == 0 && answer.result().hasMorePages()
+                  ? execute(pageAfter(statement, answer.result()), sent, rule)
+                  : CompletableFuture.completedFuture(answer));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -411,10 +409,9 @@ public final class Requests {
     int fewerRows = Math.max(1, rows / PAGE_DIVISOR);
     BooleanSupplier hasTime = () -> System.nanoTime() - beganNanos < timeout.toNanos();
     return sendDivisible(statement, operation)
-        .exceptionallyCompose(
-            failure ->
-                Failures.mayBeTooLarge(failure) && hasTime.getAsBoolean()
-                    ? readPage(statement.setPageSize(fewerRows), operation, beganNanos)
-                    : CompletableFuture.failedFuture(Stages.unwrap(failure)));
+        .exceptionallyCompose(failure ->
+            Failures.mayBeTooLarge(failure) && hasTime.getAsBoolean()
+                ? readPage(statement.setPageSize(fewerRows), operation, beganNanos)
+                : CompletableFuture.failedFuture(Stages.unwrap(failure)));
   }
 }

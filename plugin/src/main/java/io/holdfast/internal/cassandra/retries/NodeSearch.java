@@ -114,16 +114,14 @@ final class NodeSearch {
     return context
         .getChannelFactory()
         .connect(new DefaultNode(point, context), DriverChannelOptions.DEFAULT)
-        .thenCompose(
-            channel ->
-                query(channel, LOCAL)
-                    .thenAcceptBoth(
-                        query(channel, PEERS),
-                        (local, peers) -> collectAddresses(point, local, peers, found))
-                    .whenComplete(
-                        (done, failure) -> {
-                          var unused = channel.forceClose();
-                        }))
+        .thenCompose(channel ->
+            query(channel, LOCAL)
+                .thenAcceptBoth(
+                    query(channel, PEERS),
+                    (local, peers) -> collectAddresses(point, local, peers, found))
+                .whenComplete((done, failure) -> {
+                  var unused = channel.forceClose();
+                }))
         .exceptionallyAsync(
             failure -> {
               String reason =

@@ -158,24 +158,22 @@ final class RackPreference {
     var unused = wins.thenAccept(hasWon -> judge(local, hasWon));
     answers(local).thenAccept(wins::complete);
     answers(rival)
-        .thenAccept(
-            hasAnswered -> {
-              if (hasAnswered) {
-                clocks.onTimeout(wins, MARGIN, () -> wins.complete(false));
-              }
-            });
+        .thenAccept(hasAnswered -> {
+          if (hasAnswered) {
+            clocks.onTimeout(wins, MARGIN, () -> wins.complete(false));
+          }
+        });
   }
 
   private CompletionStage<Boolean> answers(Node node) {
     return CompletableFuture.completedStage(probe.setNode(node))
         .thenCompose(driver::execute)
-        .handle(
-            (answer, failure) -> {
-              synchronized (this) {
-                racing.remove(node);
-              }
-              return failure == null;
-            });
+        .handle((answer, failure) -> {
+          synchronized (this) {
+            racing.remove(node);
+          }
+          return failure == null;
+        });
   }
 
   private synchronized void judge(Node local, boolean hasWon) {

@@ -144,15 +144,14 @@ public final class Reconnection {
     // To the driver, a timeout of zero means none.
     CompletionStage<Void> limited =
         timeout.isZero() ? read : Stages.limited(timeout, read, SharedThreads.workers());
-    limited.whenComplete(
-        (same, failure) -> {
-          if (failure == null) {
-            result.complete(null);
-          } else {
-            storeCheck.compareAndSet(result, null);
-            result.completeExceptionally(refusal(Stages.unwrap(failure)));
-          }
-        });
+    limited.whenComplete((same, failure) -> {
+      if (failure == null) {
+        result.complete(null);
+      } else {
+        storeCheck.compareAndSet(result, null);
+        result.completeExceptionally(refusal(Stages.unwrap(failure)));
+      }
+    });
   }
 
   private StorageException refusal(Throwable cause) {

@@ -162,10 +162,9 @@ public final class RequestRetries {
       }
       Optional<Node> local =
           rack.choose(connected().filter(node -> !unresponsive.contains(node)).toList());
-      local.ifPresent(
-          node ->
-              attempt(addUse(node))
-                  .whenComplete((answer, failure) -> rack.ended(node, failure != null)));
+      local.ifPresent(node ->
+          attempt(addUse(node))
+              .whenComplete((answer, failure) -> rack.ended(node, failure != null)));
       return local.isPresent();
     }
 
@@ -180,9 +179,8 @@ public final class RequestRetries {
       List<Node> connected = connected().toList();
       boolean areAllUnresponsive = connected.stream().allMatch(unresponsive::contains);
       return connected.stream()
-          .filter(
-              node ->
-                  (areAllUnresponsive || !unresponsive.contains(node)) && !refusers.contains(node))
+          .filter(node ->
+              (areAllUnresponsive || !unresponsive.contains(node)) && !refusers.contains(node))
           .min(comparingInt(this::timesUsed));
     }
 
@@ -199,20 +197,19 @@ public final class RequestRetries {
     private CompletionStage<?> attempt(@Nullable Node coordinator) {
       return CompletableFuture.completedStage(statement)
           .thenCompose(any -> driver.execute(coordinator == null ? any : any.setNode(coordinator)))
-          .whenComplete(
-              (answer, failure) -> {
-                try {
-                  if (failure == null) {
-                    Optional.ofNullable(answer.getExecutionInfo().getCoordinator())
-                        .ifPresent(unresponsive::recordAnswer);
-                    result.complete(afterSuccess(answer));
-                  } else {
-                    afterFailure(coordinator, Stages.unwrap(failure)).run();
-                  }
-                } catch (RuntimeException e) {
-                  result.completeExceptionally(e); // not clean
-                }
-              });
+          .whenComplete((answer, failure) -> {
+            try {
+              if (failure == null) {
+                Optional.ofNullable(answer.getExecutionInfo().getCoordinator())
+                    .ifPresent(unresponsive::recordAnswer);
+                result.complete(afterSuccess(answer));
+              } else {
+                afterFailure(coordinator, Stages.unwrap(failure)).run();
+              }
+            } catch (RuntimeException e) {
+              result.completeExceptionally(e); // not clean
+            }
+          });
     }
 
     private synchronized Answer afterSuccess(AsyncResultSet answer) {
@@ -308,9 +305,8 @@ public final class RequestRetries {
       }
       Optional<Node> coordinator =
           nextCoordinator()
-              .filter(
-                  node ->
-                      !unresponsive.contains(node) && (isAnyUnresponsive || timesUsed(node) == 0))
+              .filter(node ->
+                  !unresponsive.contains(node) && (isAnyUnresponsive || timesUsed(node) == 0))
               .filter(node -> budget.tryHedge(isAnyUnresponsive))
               .map(this::addUse);
       openAttempts += coordinator.isPresent() ? 1 : 0;

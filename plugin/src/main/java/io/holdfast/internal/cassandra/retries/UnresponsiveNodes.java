@@ -72,15 +72,14 @@ final class UnresponsiveNodes {
   private void send(Node node) {
     CompletableFuture.completedStage(PROBE.setExecutionProfileName(profile).setNode(node))
         .thenCompose(sender)
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure != null && Stages.unwrap(failure) instanceof DriverTimeoutException) {
-                send(node);
-              } else {
-                recordAnswer(node);
-                unanswered.remove(node);
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          if (failure != null && Stages.unwrap(failure) instanceof DriverTimeoutException) {
+            send(node);
+          } else {
+            recordAnswer(node);
+            unanswered.remove(node);
+          }
+        });
   }
 
   boolean contains(Node node) {

@@ -43,14 +43,13 @@ public record Addition(String name, @Nullable String condition, String statement
     Schema.TABLES.forEach(table -> missing.addAll(ofTable(keyspace, table, existing, creations)));
     unrecorded.ifPresent(live -> missing.add(ofReplication(keyspace, live)));
     Map<String, String> needed = new Schema(settings).storedSettings();
-    needed.forEach(
-        (name, value) -> {
-          if (!stored.containsKey(name)) {
-            String condition = conditionOfSetting(settings, name, value);
-            String insert = SettingsTable.insert(keyspace, name, value);
-            missing.add(new Addition(nameOfSetting(name), condition, insert));
-          }
-        });
+    needed.forEach((name, value) -> {
+      if (!stored.containsKey(name)) {
+        String condition = conditionOfSetting(settings, name, value);
+        String insert = SettingsTable.insert(keyspace, name, value);
+        missing.add(new Addition(nameOfSetting(name), condition, insert));
+      }
+    });
     String version = stored.get(Schema.SCHEMA_VERSION);
     if (version != null && Integer.parseInt(version) < Schema.CLAIMING_VERSION) {
       // This is the last step. From then on, a node cannot start if it does not know the new

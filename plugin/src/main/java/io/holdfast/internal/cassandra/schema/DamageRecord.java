@@ -107,11 +107,10 @@ public record DamageRecord(SettingsTable table, String storeId) {
   /** Each widespread loss is also recorded as lost, so an intact store needs no third request. */
   public CompletionStage<List<Entry>> read() {
     return read(Row.OTHERS)
-        .thenCompose(
-            others ->
-                others.stream().anyMatch(Entry::isLoss)
-                    ? read(Row.WIDESPREAD).thenApply(widespread -> join(widespread, others))
-                    : completedFuture(others))
+        .thenCompose(others ->
+            others.stream().anyMatch(Entry::isLoss)
+                ? read(Row.WIDESPREAD).thenApply(widespread -> join(widespread, others))
+                : completedFuture(others))
         .thenCombine(read(Row.GONE_BACK), (others, goneBack) -> join(goneBack, others));
   }
 
@@ -149,17 +148,16 @@ public record DamageRecord(SettingsTable table, String storeId) {
     String name = row.prefix + storeId;
     return table
         .read(name)
-        .thenCompose(
-            before -> {
-              String lines =
-                  edit.apply(parse(before, row))
-                      .filter(one -> Row.of(one) == row)
-                      .map(Entry::line)
-                      .collect(joining("\n"));
-              return lines.equals(before.orElse(""))
-                  ? completedFuture(true)
-                  : table.replace(name, before.orElse(null), lines.isEmpty() ? null : lines);
-            })
+        .thenCompose(before -> {
+          String lines =
+              edit.apply(parse(before, row))
+                  .filter(one -> Row.of(one) == row)
+                  .map(Entry::line)
+                  .collect(joining("\n"));
+          return lines.equals(before.orElse(""))
+              ? completedFuture(true)
+              : table.replace(name, before.orElse(null), lines.isEmpty() ? null : lines);
+        })
         .thenCompose(isDone -> isDone ? completedFuture(null) : change(row, edit));
   }
 

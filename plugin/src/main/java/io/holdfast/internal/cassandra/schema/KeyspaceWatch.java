@@ -140,13 +140,12 @@ public final class KeyspaceWatch {
   public CompletionStage<List<Entry>> check(boolean describes) {
     return LiveSchema.read(requests, settings.keyspace())
         // A Cassandra node that lags may lack a new table, so all must confirm a drop.
-        .thenCompose(
-            live ->
-                live.replication() != null && dropsIn(live).isEmpty()
-                    ? completedFuture(live)
-                    : requests
-                        .awaitTables(Set.of())
-                        .thenCompose(agreed -> LiveSchema.read(requests, settings.keyspace())))
+        .thenCompose(live ->
+            live.replication() != null && dropsIn(live).isEmpty()
+                ? completedFuture(live)
+                : requests
+                    .awaitTables(Set.of())
+                    .thenCompose(agreed -> LiveSchema.read(requests, settings.keyspace())))
         .thenCompose(live -> judge(live, describes));
   }
 
@@ -227,15 +226,14 @@ public final class KeyspaceWatch {
     StoredSettings stored = new StoredSettings(requests, settings);
     return stored
         .read()
-        .thenAccept(
-            rows -> {
-              try {
-                stored.checkFound(rows, datacenter);
-                LostDatacenters.refuseLost(session, settings.keyspace(), rows);
-              } catch (IllegalStateException refusal) {
-                findings.risk(String.valueOf(refusal.getMessage()));
-              }
-            })
+        .thenAccept(rows -> {
+          try {
+            stored.checkFound(rows, datacenter);
+            LostDatacenters.refuseLost(session, settings.keyspace(), rows);
+          } catch (IllegalStateException refusal) {
+            findings.risk(String.valueOf(refusal.getMessage()));
+          }
+        })
         .exceptionally(unreadable -> null); // The changed replication may allow no quorum.
   }
 

@@ -47,14 +47,13 @@ public final class KnownCommit {
       return completedFuture(null);
     }
     return derive(stored, "PER PARTITION LIMIT 100 LIMIT 1000")
-        .exceptionally(
-            failure -> {
-              LOG.info(
-                  "The transactions of keyspace {} are not checked: {}",
-                  keyspace,
-                  Stages.unwrap(failure).toString());
-              return Optional.empty();
-            });
+        .exceptionally(failure -> {
+          LOG.info(
+              "The transactions of keyspace {} are not checked: {}",
+              keyspace,
+              Stages.unwrap(failure).toString());
+          return Optional.empty();
+        });
   }
 
   /**
@@ -72,14 +71,10 @@ public final class KnownCommit {
       return completedFuture(Optional.empty());
     }
     return findCommit("LIMIT 100")
-        .<Optional<UUID>>thenCompose(
-            any ->
-                any.isPresent() ? completedFuture(Optional.empty()) : parts.findTransaction(limits))
-        .thenCompose(
-            proven ->
-                proven.isPresent()
-                    ? recordIfLost(proven.get())
-                    : completedFuture(Optional.empty()));
+        .<Optional<UUID>>thenCompose(any ->
+            any.isPresent() ? completedFuture(Optional.empty()) : parts.findTransaction(limits))
+        .thenCompose(proven ->
+            proven.isPresent() ? recordIfLost(proven.get()) : completedFuture(Optional.empty()));
   }
 
   /** Any decision will do: a backup may have an aborted part, and a later row of its stream. */
@@ -87,13 +82,12 @@ public final class KnownCommit {
     String id = transaction.toString();
     return requests
         .rows("SELECT * FROM %s.transactions WHERE transaction_id = %s".formatted(keyspace, id))
-        .thenCompose(
-            decisions ->
-                decisions.isEmpty()
-                    ? requests
-                        .rows(SettingsTable.put(keyspace, SettingsKeys.KNOWN_COMMIT, id))
-                        .thenCompose(done -> refusal(Map.of(SettingsKeys.KNOWN_COMMIT, id)))
-                    : completedFuture(Optional.empty()));
+        .thenCompose(decisions ->
+            decisions.isEmpty()
+                ? requests
+                    .rows(SettingsTable.put(keyspace, SettingsKeys.KNOWN_COMMIT, id))
+                    .thenCompose(done -> refusal(Map.of(SettingsKeys.KNOWN_COMMIT, id)))
+                : completedFuture(Optional.empty()));
   }
 
   /** The recorded commit, if the table lacks it. */
@@ -101,13 +95,11 @@ public final class KnownCommit {
     return requests
         .rows(SettingsTable.selectAll(keyspace))
         .thenApply(StoredSettings::of)
-        .thenCompose(
-            stored ->
-                refusal(stored)
-                    .thenApply(
-                        lost ->
-                            lost.map(reason -> stored.get(SettingsKeys.KNOWN_COMMIT))
-                                .map(UUID::fromString)));
+        .thenCompose(stored ->
+            refusal(stored)
+                .thenApply(lost ->
+                    lost.map(reason -> stored.get(SettingsKeys.KNOWN_COMMIT))
+                        .map(UUID::fromString)));
   }
 
   /** Whether a sample of the table has a commit. */
@@ -127,11 +119,10 @@ public final class KnownCommit {
                 + " that other rows prove, and lists the rest")
             .formatted(transaction);
     return findCommit("WHERE transaction_id = " + UUID.fromString(transaction))
-        .thenApply(
-            found -> {
-              isRecorded.set(found.isPresent());
-              return found.isPresent() ? Optional.empty() : Optional.of(refusal);
-            });
+        .thenApply(found -> {
+          isRecorded.set(found.isPresent());
+          return found.isPresent() ? Optional.empty() : Optional.of(refusal);
+        });
   }
 
   /**
@@ -143,26 +134,24 @@ public final class KnownCommit {
       return completedFuture(null);
     }
     return findCommit("LIMIT 100")
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? record(found.get())
-                    : requests.runAll(
-                        stored.containsKey(SettingsKeys.KNOWN_COMMIT)
-                            ? List.of(SettingsTable.delete(keyspace, SettingsKeys.KNOWN_COMMIT))
-                            : List.of()))
+        .thenCompose(found ->
+            found.isPresent()
+                ? record(found.get())
+                : requests.runAll(
+                    stored.containsKey(SettingsKeys.KNOWN_COMMIT)
+                        ? List.of(SettingsTable.delete(keyspace, SettingsKeys.KNOWN_COMMIT))
+                        : List.of()))
         .exceptionallyCompose(this::postpone);
   }
 
   private CompletionStage<Optional<UUID>> findCommit(String selection) {
     return requests
         .rows("SELECT * FROM %s.transactions %s".formatted(keyspace, selection))
-        .thenApply(
-            rows ->
-                rows.stream()
-                    .filter(row -> row.getBoolean("committed"))
-                    .findFirst()
-                    .map(row -> row.getUuid("transaction_id")));
+        .thenApply(rows ->
+            rows.stream()
+                .filter(row -> row.getBoolean("committed"))
+                .findFirst()
+                .map(row -> row.getUuid("transaction_id")));
   }
 
   /** Makes a request only until this node knows of a record. Never fails. */

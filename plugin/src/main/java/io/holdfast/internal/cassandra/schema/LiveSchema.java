@@ -35,11 +35,10 @@ public record LiveSchema(
     String columns = SELECT.formatted("table_name, column_name, type", "columns", keyspace);
     return requests
         .rows(SELECT.formatted(OF_TABLE, "tables", keyspace))
-        .thenCompose(
-            tables ->
-                requests
-                    .rows(options)
-                    .thenCombine(requests.rows(columns), (own, all) -> of(own, tables, all)));
+        .thenCompose(tables ->
+            requests
+                .rows(options)
+                .thenCombine(requests.rows(columns), (own, all) -> of(own, tables, all)));
   }
 
   private static LiveSchema of(List<Row> keyspace, List<Row> tableRows, List<Row> columns) {

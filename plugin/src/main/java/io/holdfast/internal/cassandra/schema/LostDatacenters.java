@@ -21,23 +21,22 @@ public final class LostDatacenters {
    * @param stored the rows of the table {@code settings}, by name
    */
   static void refuseLost(CqlSession session, String keyspace, Map<String, String> stored) {
-    stored.forEach(
-        (name, time) -> {
-          if (name.startsWith(SettingsKeys.LOST_DATACENTER)
-              && hasNodes(session, name.substring(SettingsKeys.LOST_DATACENTER.length()))) {
-            throw new IllegalStateException(
-                String.format(
-                    Locale.ROOT,
-                    "keyspace '%s' gave up the data centre '%s' at %s, but the cluster has nodes of it."
-                        + " Their old rows would mix with newer events. Stop and remove these nodes,"
-                        + " and run `holdfast verify`. If all of them were wiped before they"
-                        + " started, run instead: DELETE FROM %1$s.settings WHERE name = '%s' IF"
-                        + " EXISTS",
-                    keyspace,
-                    name.substring(SettingsKeys.LOST_DATACENTER.length()),
-                    time,
-                    name));
-          }
-        });
+    stored.forEach((name, time) -> {
+      if (name.startsWith(SettingsKeys.LOST_DATACENTER)
+          && hasNodes(session, name.substring(SettingsKeys.LOST_DATACENTER.length()))) {
+        throw new IllegalStateException(
+            String.format(
+                Locale.ROOT,
+                "keyspace '%s' gave up the data centre '%s' at %s, but the cluster has nodes of it."
+                    + " Their old rows would mix with newer events. Stop and remove these nodes,"
+                    + " and run `holdfast verify`. If all of them were wiped before they"
+                    + " started, run instead: DELETE FROM %1$s.settings WHERE name = '%s' IF"
+                    + " EXISTS",
+                keyspace,
+                name.substring(SettingsKeys.LOST_DATACENTER.length()),
+                time,
+                name));
+      }
+    });
   }
 }

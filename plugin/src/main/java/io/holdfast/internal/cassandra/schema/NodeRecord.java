@@ -119,13 +119,12 @@ public final class NodeRecord {
   private CompletionStage<Void> send(TableStatement statement, Object... values) {
     return session
         .executeAsync(statements.get(statement).bind(values))
-        .handle(
-            (written, failure) -> {
-              if (failure != null) {
-                LOG.debug("Could not write this node's row in the table nodes", failure);
-              }
-              return null;
-            });
+        .handle((written, failure) -> {
+          if (failure != null) {
+            LOG.debug("Could not write this node's row in the table nodes", failure);
+          }
+          return null;
+        });
   }
 
   private static Set<String> membersOf(Cluster cluster) {

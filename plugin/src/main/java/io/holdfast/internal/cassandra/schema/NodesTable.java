@@ -31,7 +31,8 @@ public final class NodesTable {
             schema_version int,
             client_id text,
             members frozen<set<text>>)
-          WITH read_repair = 'BLOCKING' AND gc_grace_seconds = 10800""");
+          WITH read_repair = 'BLOCKING' AND gc_grace_seconds = 10800\
+          """);
 
   static final Duration TIME_TO_LIVE = Duration.ofMinutes(1);
 
@@ -71,11 +72,8 @@ public final class NodesTable {
       Requests requests, Statements statements) {
     return requests
         .readAll(statements.get(SELECT_RENEWALS).bind(), () -> "list the running nodes")
-        .thenApply(
-            rows ->
-                rows.stream()
-                    .map(row -> String.valueOf(row.getString("address")))
-                    .collect(toSet()));
+        .thenApply(rows ->
+            rows.stream().map(row -> String.valueOf(row.getString("address"))).collect(toSet()));
   }
 
   public static NodeRow node(Row row) {

@@ -68,9 +68,8 @@ public final class OtherClusters {
   /** Compares the table with this cluster's members. After a failure, the next look will do. */
   void look(Set<String> members) {
     read(NodesTable.SELECT_RENEWALS)
-        .thenCompose(
-            rows ->
-                Stages.results(renewedOutsiders(rows, members), id -> read(NodesTable.SELECT, id)))
+        .thenCompose(rows ->
+            Stages.results(renewedOutsiders(rows, members), id -> read(NodesTable.SELECT, id)))
         .thenAccept(
             found -> report(found.stream().flatMap(List::stream).map(NodesTable::node).toList()));
   }

@@ -72,13 +72,12 @@ record ReplicationRisks(Map<String, Integer> nodes, @Nullable String datacenter)
         .rows(
             "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = '%s'"
                 .formatted(keyspace))
-        .thenApply(
-            rows ->
-                rows.isEmpty()
-                    ? List.of()
-                    : risks.apply(
-                        Replication.of(
-                            requireNonNull(rows.get(0).getMap(0, String.class, String.class)))));
+        .thenApply(rows ->
+            rows.isEmpty()
+                ? List.of()
+                : risks.apply(
+                    Replication.of(
+                        requireNonNull(rows.get(0).getMap(0, String.class, String.class)))));
   }
 
   List<String> ofStore(String keyspace, Replication live) {

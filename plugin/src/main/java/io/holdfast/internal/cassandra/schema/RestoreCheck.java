@@ -50,19 +50,17 @@ public final class RestoreCheck {
     return requests
         .rows(Truncations.SELECT)
         .thenApply(rows -> truncations(rows.get(0), live))
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? CompletableFuture.<Void>completedFuture(null)
-                    : paxosStatePurging(requests)
-                        .thenAccept(purging -> found.forEach(one -> check.truncated(one, purging))))
-        .exceptionally(
-            failure -> {
-              LOG.info(
-                  "Truncations are not checked, since system.local cannot be read: {}",
-                  Stages.unwrap(failure).toString());
-              return null;
-            });
+        .thenCompose(found ->
+            found.isEmpty()
+                ? CompletableFuture.<Void>completedFuture(null)
+                : paxosStatePurging(requests)
+                    .thenAccept(purging -> found.forEach(one -> check.truncated(one, purging))))
+        .exceptionally(failure -> {
+          LOG.info(
+              "Truncations are not checked, since system.local cannot be read: {}",
+              Stages.unwrap(failure).toString());
+          return null;
+        });
   }
 
   /** This setting decides whether old conditional writes expire, and the warning with them. */
@@ -76,14 +74,13 @@ public final class RestoreCheck {
   private static List<Truncation> truncations(Row local, LiveSchema live) {
     List<Truncation> found = new ArrayList<>();
     live.tables()
-        .forEach(
-            (name, row) -> {
-              long millis = Truncations.millisOf(local, row.getUuid("id"));
-              if (millis > 0 && CONDITIONAL.contains(name)) {
-                Instant at = Instant.ofEpochMilli(millis);
-                found.add(new Truncation(name, at, row.getInt("gc_grace_seconds")));
-              }
-            });
+        .forEach((name, row) -> {
+          long millis = Truncations.millisOf(local, row.getUuid("id"));
+          if (millis > 0 && CONDITIONAL.contains(name)) {
+            Instant at = Instant.ofEpochMilli(millis);
+            found.add(new Truncation(name, at, row.getInt("gc_grace_seconds")));
+          }
+        });
     return found;
   }
 }

@@ -111,10 +111,8 @@ public final class Schema {
   /** The statement that creates each table, by the table's name, in the order of creation. */
   Map<String, String> createTables() {
     Map<String, String> tables = new LinkedHashMap<>();
-    TABLES.forEach(
-        table ->
-            tables.put(
-                table.name(), String.format(Locale.ROOT, table.create(), settings.keyspace())));
+    TABLES.forEach(table ->
+        tables.put(table.name(), String.format(Locale.ROOT, table.create(), settings.keyspace())));
     return tables;
   }
 
@@ -149,9 +147,8 @@ public final class Schema {
   /** The statements that store these settings, each only if it is not stored yet. */
   List<String> insertSettings() {
     return storedSettings().entrySet().stream()
-        .map(
-            setting ->
-                SettingsTable.insert(settings.keyspace(), setting.getKey(), setting.getValue()))
+        .map(setting ->
+            SettingsTable.insert(settings.keyspace(), setting.getKey(), setting.getValue()))
         .toList();
   }
 

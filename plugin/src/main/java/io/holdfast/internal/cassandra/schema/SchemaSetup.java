@@ -110,19 +110,15 @@ public final class SchemaSetup {
   private CompletionStage<Found> setUp(Optional<String> datacenter, @Nullable UUID heldLock) {
     SchemaCheck findings = new SchemaCheck(settings);
     return LiveSchema.read(requests, settings.keyspace())
-        .thenCompose(
-            live ->
-                check(findings, live, datacenter)
-                    .thenRun(() -> logOrRefuse(findings)) // throws before anything is created
-                    .thenCompose(done -> completeSchema(live, datacenter, heldLock)))
-        .thenCompose(
-            stored ->
-                readLock(heldLock)
-                    .thenCompose(lock -> deriveCommit(stored).thenApply(done -> lock)))
-        .thenCompose(
-            lock ->
-                checkUseAndAgree(datacenter, /* holdsLock= */ heldLock != null)
-                    .thenApply(stored -> new Found(adviseToChangeVersion(stored), lock)));
+        .thenCompose(live ->
+            check(findings, live, datacenter)
+                .thenRun(() -> logOrRefuse(findings)) // throws before anything is created
+                .thenCompose(done -> completeSchema(live, datacenter, heldLock)))
+        .thenCompose(stored ->
+            readLock(heldLock).thenCompose(lock -> deriveCommit(stored).thenApply(done -> lock)))
+        .thenCompose(lock ->
+            checkUseAndAgree(datacenter, /* holdsLock= */ heldLock != null)
+                .thenApply(stored -> new Found(adviseToChangeVersion(stored), lock)));
   }
 
   private CompletionStage<?> deriveCommit(Map<String, String> stored) {
@@ -145,12 +141,11 @@ public final class SchemaSetup {
     return ReplicationRisks.read(session, requests, settings.keyspace(), datacenter)
         .thenAccept(risks -> risks.forEach(findings::warn))
         .thenCompose(done -> StreamSample.read(requests, settings))
-        .thenCompose(
-            sample -> {
-              sample.lostWriteTimes().ifPresent(findings::refuse);
-              sample.missingEvents().ifPresent(findings::warn);
-              return checkLosses(findings, sample).thenCompose(done -> sample.missingStreams());
-            })
+        .thenCompose(sample -> {
+          sample.lostWriteTimes().ifPresent(findings::refuse);
+          sample.missingEvents().ifPresent(findings::warn);
+          return checkLosses(findings, sample).thenCompose(done -> sample.missingStreams());
+        })
         .thenAccept(missing -> missing.ifPresent(findings::refuse));
   }
 
@@ -159,15 +154,14 @@ public final class SchemaSetup {
     Consumer<String> report = isReadOnly ? findings::warn : findings::refuse;
     return storedSettings
         .read()
-        .thenCompose(
-            stored -> {
-              if (DamageRecord.isIn(stored)) {
-                findings.warn(
-                    "keyspace '%s' has lost writes or tables, which `holdfast settings show` lists"
-                        .formatted(settings.keyspace()));
-              }
-              return knownCommit.refusal(stored);
-            })
+        .thenCompose(stored -> {
+          if (DamageRecord.isIn(stored)) {
+            findings.warn(
+                "keyspace '%s' has lost writes or tables, which `holdfast settings show` lists"
+                    .formatted(settings.keyspace()));
+          }
+          return knownCommit.refusal(stored);
+        })
         .thenAccept(lost -> lost.filter(reason -> sample.hasStreams()).ifPresent(report));
   }
 
@@ -189,15 +183,13 @@ public final class SchemaSetup {
   /** Fails with an {@link IllegalStateException} if the store's lock keeps this node out. */
   private CompletionStage<LockState> readLock(@Nullable UUID held) {
     return StoreLockTable.readAtStart(requests, settings.keyspace())
-        .thenApply(
-            lock -> {
-              Optional<String> refusal =
-                  lock.refusalOfStart(settings.keyspace(), Schema.VERSION, held);
-              if (refusal.isPresent()) {
-                throw new IllegalStateException(refusal.get());
-              }
-              return lock;
-            });
+        .thenApply(lock -> {
+          Optional<String> refusal = lock.refusalOfStart(settings.keyspace(), Schema.VERSION, held);
+          if (refusal.isPresent()) {
+            throw new IllegalStateException(refusal.get());
+          }
+          return lock;
+        });
   }
 
   private Map<String, String> adviseToChangeVersion(Map<String, String> stored) {
@@ -221,18 +213,16 @@ public final class SchemaSetup {
     return requests
         .awaitTables(ours)
         .thenCompose(agreed -> readCheckedSettings(ours, datacenter))
-        .thenCompose(
-            stored -> {
-              // Settings that a refused node has added would replace those of a backup.
-              boolean mayBeEmptied =
-                  ours.contains(StoreLockTable.DEFINITION.name())
-                      && !stored.containsKey(Schema.SCHEMA_VERSION);
-              CompletionStage<?> admitted =
-                  mayBeEmptied ? readLock(heldLock) : completedFuture(null);
-              return admitted
-                  .thenCompose(done -> addMissing(live, stored, datacenter))
-                  .thenApply(done -> stored);
-            });
+        .thenCompose(stored -> {
+          // Settings that a refused node has added would replace those of a backup.
+          boolean mayBeEmptied =
+              ours.contains(StoreLockTable.DEFINITION.name())
+                  && !stored.containsKey(Schema.SCHEMA_VERSION);
+          CompletionStage<?> admitted = mayBeEmptied ? readLock(heldLock) : completedFuture(null);
+          return admitted
+              .thenCompose(done -> addMissing(live, stored, datacenter))
+              .thenApply(done -> stored);
+        });
   }
 
   private CompletionStage<Void> addMissing(
@@ -282,11 +272,10 @@ public final class SchemaSetup {
         // Null stands for the configured value. The application may use the session after a
         // failure.
         .whenComplete((all, failure) -> metadataRead = session.setSchemaMetadataEnabled(null))
-        .thenCompose(
-            all -> {
-              tablesComplete.complete(null);
-              return writeSettings(all);
-            });
+        .thenCompose(all -> {
+          tablesComplete.complete(null);
+          return writeSettings(all);
+        });
   }
 
   /** The last two changes may create and alter {@code settings}, so they keep their order. */
@@ -332,13 +321,12 @@ public final class SchemaSetup {
     }
     return storedSettings
         .read()
-        .thenApply(
-            stored -> {
-              storedSettings.checkFound(stored, datacenter);
-              StoreOrigin.requirePartitionSize(settings, stored);
-              LostDatacenters.refuseLost(session, settings.keyspace(), stored);
-              return stored;
-            });
+        .thenApply(stored -> {
+          storedSettings.checkFound(stored, datacenter);
+          StoreOrigin.requirePartitionSize(settings, stored);
+          LostDatacenters.refuseLost(session, settings.keyspace(), stored);
+          return stored;
+        });
   }
 
   /** Creates the keyspace, and checks it: another node may have been faster, with other options. */
@@ -348,18 +336,17 @@ public final class SchemaSetup {
         // The nodes list the keyspace itself among its tables.
         .thenCompose(done -> requests.awaitTables(Set.of(settings.keyspace())))
         .thenCompose(agreed -> LiveSchema.read(requests, settings.keyspace()))
-        .thenApply(
-            live -> {
-              checkOptions(findings, live, datacenter);
-              logOrRefuse(findings);
-              if (live.replication() == null) {
-                throw new StorageException(
-                    "keyspace '%s' was created, but not all Cassandra nodes know it yet"
-                        .formatted(settings.keyspace()),
-                    Effect.NONE);
-              }
-              return live;
-            });
+        .thenApply(live -> {
+          checkOptions(findings, live, datacenter);
+          logOrRefuse(findings);
+          if (live.replication() == null) {
+            throw new StorageException(
+                "keyspace '%s' was created, but not all Cassandra nodes know it yet"
+                    .formatted(settings.keyspace()),
+                Effect.NONE);
+          }
+          return live;
+        });
   }
 
   /**
@@ -398,13 +385,12 @@ public final class SchemaSetup {
       SchemaCheck findings, LiveSchema live, Optional<String> datacenter) {
     checkOptions(findings, live, datacenter);
     return RestoreCheck.run(requests, live, findings)
-        .thenCompose(
-            done ->
-                // Both ask each Cassandra node, so an unresponsive one delays the start only once.
-                checkAndKeepLimits(findings)
-                    .thenAcceptBoth(
-                        ServerSettings.readProperty(session, settings, SchemaCheck.DROPS_REPAIRS),
-                        (checked, servers) -> servers.forEach(findings::droppedRepairs)))
+        .thenCompose(done ->
+            // Both ask each Cassandra node, so an unresponsive one delays the start only once.
+            checkAndKeepLimits(findings)
+                .thenAcceptBoth(
+                    ServerSettings.readProperty(session, settings, SchemaCheck.DROPS_REPAIRS),
+                    (checked, servers) -> servers.forEach(findings::droppedRepairs)))
         .thenCompose(
             done -> live.replication() == null ? completedFuture(null) : checkAccord(findings));
   }
@@ -414,21 +400,18 @@ public final class SchemaSetup {
     return requests
         .rows("DESCRIBE KEYSPACE " + settings.keyspace())
         // A server that does not know this statement has no Accord.
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure).getCause() instanceof SyntaxError
-                    ? completedFuture(List.of())
-                    : failedFuture(failure))
-        .thenAccept(
-            rows -> {
-              for (Row row : rows) {
-                String name = String.valueOf(row.getString("name"));
-                if ("table".equals(row.getString("type"))
-                    && SchemaCheck.ALL_TABLES.contains(name)) {
-                  findings.accord(name, String.valueOf(row.getString("create_statement")));
-                }
-              }
-            });
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure).getCause() instanceof SyntaxError
+                ? completedFuture(List.of())
+                : failedFuture(failure))
+        .thenAccept(rows -> {
+          for (Row row : rows) {
+            String name = String.valueOf(row.getString("name"));
+            if ("table".equals(row.getString("type")) && SchemaCheck.ALL_TABLES.contains(name)) {
+              findings.accord(name, String.valueOf(row.getString("create_statement")));
+            }
+          }
+        });
   }
 
   /** Cassandra may have given new tables to Accord. */
@@ -467,19 +450,18 @@ public final class SchemaSetup {
 
   private CompletionStage<Void> checkAndKeepLimits(SchemaCheck findings) {
     return ServerSettings.readAll(session, settings)
-        .thenAccept(
-            servers -> {
-              for (ServerSettings server : servers) {
-                if (!server.isKnown()) {
-                  LOG.info(
-                      "The limits of Cassandra node {} are not checked, since its system_views.settings cannot be read: {}",
-                      server.address(),
-                      server.failure().orElseThrow());
-                }
-              }
-              findings.limits(servers, demands);
-              inLimits = InLimits.of(servers);
-            });
+        .thenAccept(servers -> {
+          for (ServerSettings server : servers) {
+            if (!server.isKnown()) {
+              LOG.info(
+                  "The limits of Cassandra node {} are not checked, since its system_views.settings cannot be read: {}",
+                  server.address(),
+                  server.failure().orElseThrow());
+            }
+          }
+          findings.limits(servers, demands);
+          inLimits = InLimits.of(servers);
+        });
   }
 
   /** The thing that {@link #run} waits for now, for messages. */

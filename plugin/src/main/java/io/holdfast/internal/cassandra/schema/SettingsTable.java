@@ -87,11 +87,10 @@ public final class SettingsTable {
   /** When the feed was last turned on, by Cassandra's clock; empty if it is off. */
   public CompletionStage<Optional<Instant>> feedSince() {
     return readWithTime(Schema.FEED)
-        .thenApply(
-            found ->
-                found
-                    .filter(row -> "on".equals(row.getString(0)))
-                    .map(row -> Instant.ofEpochMilli(row.getLong(1) / 1_000)));
+        .thenApply(found ->
+            found
+                .filter(row -> "on".equals(row.getString(0)))
+                .map(row -> Instant.ofEpochMilli(row.getLong(1) / 1_000)));
   }
 
   /** The value, and its write time. */
@@ -111,11 +110,10 @@ public final class SettingsTable {
   /** Whether the caller is the one node that scans for expired deletions in this interval. */
   public CompletionStage<Boolean> takeExpiryScan(Instant now, Duration interval) {
     return read(SettingsKeys.EXPIRY_SCAN)
-        .thenCompose(
-            last ->
-                last.isPresent() && Instant.parse(last.get()).plus(interval).isAfter(now)
-                    ? completedFuture(false)
-                    : replace(SettingsKeys.EXPIRY_SCAN, last.orElse(null), now.toString()));
+        .thenCompose(last ->
+            last.isPresent() && Instant.parse(last.get()).plus(interval).isAfter(now)
+                ? completedFuture(false)
+                : replace(SettingsKeys.EXPIRY_SCAN, last.orElse(null), now.toString()));
   }
 
   CompletionStage<Optional<String>> read(String name) {
@@ -136,17 +134,16 @@ public final class SettingsTable {
         .send(
             statements.get(SELECT).bind(Schema.SCHEMA_VERSION).setTimeout(timeout),
             "read a setting")
-        .thenApply(
-            read -> {
-              Row row = read.one();
-              if (row == null) {
-                throw new StorageException(
-                    "the table 'settings' has no schema version any more: rows were deleted",
-                    Effect.NONE);
-              }
-              lastVersion = versionOf(row);
-              return row;
-            });
+        .thenApply(read -> {
+          Row row = read.one();
+          if (row == null) {
+            throw new StorageException(
+                "the table 'settings' has no schema version any more: rows were deleted",
+                Effect.NONE);
+          }
+          lastVersion = versionOf(row);
+          return row;
+        });
   }
 
   public static String selectAll(String keyspace) {

@@ -40,11 +40,10 @@ record SettledParts(SetupRequests requests, String keyspace, Partitions partitio
       search =
           search.thenCompose(found -> found.isPresent() ? completedFuture(found) : confirm(row));
     }
-    return search.thenCompose(
-        found ->
-            found.isEmpty() && page.hasMorePages()
-                ? page.fetchNextPage().thenCompose(this::search)
-                : completedFuture(found));
+    return search.thenCompose(found ->
+        found.isEmpty() && page.hasMorePages()
+            ? page.fetchNextPage().thenCompose(this::search)
+            : completedFuture(found));
   }
 
   private CompletionStage<Optional<UUID>> confirm(Row listed) {
@@ -58,14 +57,12 @@ record SettledParts(SetupRequests requests, String keyspace, Partitions partitio
         .rows(StreamsTable.selectOne(keyspace, id))
         .thenApply(rows -> rows.stream().findFirst().flatMap(row -> StoredStream.of(row).owner()))
         .thenApply(row -> row.map(StreamOwnership::head).orElse(0L))
-        .thenCompose(
-            head ->
-                readAfter(id, first - 1)
-                    .thenCompose(
-                        event ->
-                            event.isPresent()
-                                ? ifSettled(id, event.get(), head)
-                                : completedFuture(Optional.empty())));
+        .thenCompose(head ->
+            readAfter(id, first - 1)
+                .thenCompose(event ->
+                    event.isPresent()
+                        ? ifSettled(id, event.get(), head)
+                        : completedFuture(Optional.empty())));
   }
 
   private static boolean beginsPart(Row listed) {
@@ -86,10 +83,9 @@ record SettledParts(SetupRequests requests, String keyspace, Partitions partitio
     return header.batchLastSequenceNr() <= head
         ? completedFuture(transaction)
         : readAfter(id, header.batchLastSequenceNr())
-            .thenApply(
-                next ->
-                    next.filter(row -> BatchRows.epoch(row) == BatchRows.epoch(event))
-                        .flatMap(row -> transaction));
+            .thenApply(next ->
+                next.filter(row -> BatchRows.epoch(row) == BatchRows.epoch(event))
+                    .flatMap(row -> transaction));
   }
 
   private CompletionStage<Optional<Row>> readAfter(String id, long sequenceNr) {

@@ -22,12 +22,11 @@ public record StoreIdentity(String keyspace, String storeId, String tableId) {
             .formatted(keyspace);
     String store = SettingsTable.select(keyspace, Schema.STORE_ID);
     return value(requests, table)
-        .thenCompose(
-            tableId ->
-                tableId.equals(NONE)
-                    ? completedFuture(new StoreIdentity(keyspace, NONE, NONE))
-                    : value(requests, store)
-                        .thenApply(storeId -> new StoreIdentity(keyspace, storeId, tableId)));
+        .thenCompose(tableId ->
+            tableId.equals(NONE)
+                ? completedFuture(new StoreIdentity(keyspace, NONE, NONE))
+                : value(requests, store)
+                    .thenApply(storeId -> new StoreIdentity(keyspace, storeId, tableId)));
   }
 
   private static CompletionStage<String> value(SetupRequests requests, String query) {
@@ -39,15 +38,14 @@ public record StoreIdentity(String keyspace, String storeId, String tableId) {
   /** Fails with a {@link StorageException} if the keyspace has another identity now. */
   public CompletionStage<Void> verify(SetupRequests requests) {
     return read(requests, keyspace)
-        .thenAccept(
-            found -> {
-              if (!found.equals(this)) {
-                throw new StorageException(
-                    ("keyspace '%s' is another store now: its store id is %s (was %s), and its table id is %s"
-                            + " (was %s). Check the contact points. To use that store, start this node again")
-                        .formatted(keyspace, found.storeId, storeId, found.tableId, tableId),
-                    Effect.NONE);
-              }
-            });
+        .thenAccept(found -> {
+          if (!found.equals(this)) {
+            throw new StorageException(
+                ("keyspace '%s' is another store now: its store id is %s (was %s), and its table id is %s"
+                        + " (was %s). Check the contact points. To use that store, start this node again")
+                    .formatted(keyspace, found.storeId, storeId, found.tableId, tableId),
+                Effect.NONE);
+          }
+        });
   }
 }

@@ -45,14 +45,13 @@ public final class StoreOrigin {
     return requests
         .writeAll(List.of(SettingsTable.insert(keyspace, name, own)))
         .<Optional<String>>thenApply(done -> Optional.empty())
-        .exceptionally(
-            failure -> {
-              LOG.info(
-                  "The origin of keyspace {} is not checked: {}",
-                  keyspace,
-                  Stages.unwrap(failure).toString());
-              return Optional.empty();
-            });
+        .exceptionally(failure -> {
+          LOG.info(
+              "The origin of keyspace {} is not checked: {}",
+              keyspace,
+              Stages.unwrap(failure).toString());
+          return Optional.empty();
+        });
   }
 
   /** When the first node used this id of the store, by Cassandra's clock; empty if none has. */
@@ -77,22 +76,21 @@ public final class StoreOrigin {
   public static void requirePartitionSize(CassandraSettings settings, Map<String, String> stored) {
     String keyspace = settings.keyspace();
     String size = Integer.toString(settings.partitionSize());
-    stored.forEach(
-        (name, value) -> {
-          String used = value.split(" ", 2)[0];
-          if (name.startsWith(SettingsKeys.ORIGIN) && !used.equals(size)) {
-            throw new IllegalStateException(
-                ("keyspace '%s' was used with partition-size %s, and now has %s, so events would not be found."
-                        + " Only `holdfast copy` changes the size. Set %s back, and run: %s."
-                        + " If no event was stored with the former size, run instead: %s")
-                    .formatted(
-                        keyspace,
-                        used,
-                        size,
-                        settings.path("cassandra.partition-size"),
-                        SettingsTable.change(keyspace, Schema.PARTITION_SIZE, size, used),
-                        SettingsTable.delete(keyspace, name)));
-          }
-        });
+    stored.forEach((name, value) -> {
+      String used = value.split(" ", 2)[0];
+      if (name.startsWith(SettingsKeys.ORIGIN) && !used.equals(size)) {
+        throw new IllegalStateException(
+            ("keyspace '%s' was used with partition-size %s, and now has %s, so events would not be found."
+                    + " Only `holdfast copy` changes the size. Set %s back, and run: %s."
+                    + " If no event was stored with the former size, run instead: %s")
+                .formatted(
+                    keyspace,
+                    used,
+                    size,
+                    settings.path("cassandra.partition-size"),
+                    SettingsTable.change(keyspace, Schema.PARTITION_SIZE, size, used),
+                    SettingsTable.delete(keyspace, name)));
+      }
+    });
   }
 }

@@ -67,18 +67,16 @@ public final class StoredSettings {
         Schema.STORE_ID,
         String.format(Locale.ROOT, "%016x", UUID.randomUUID().getMostSignificantBits()));
     return read()
-        .thenCompose(
-            stored -> {
-              List<String> inserts = insertsOfMissing(stored, proposed);
-              return inserts.isEmpty() || !storesMissing
-                  ? completedFuture(stored)
-                  : requests.writeAll(inserts).thenCompose(done -> read());
-            })
-        .thenApply(
-            stored -> {
-              check(stored, datacenter);
-              return stored;
-            });
+        .thenCompose(stored -> {
+          List<String> inserts = insertsOfMissing(stored, proposed);
+          return inserts.isEmpty() || !storesMissing
+              ? completedFuture(stored)
+              : requests.writeAll(inserts).thenCompose(done -> read());
+        })
+        .thenApply(stored -> {
+          check(stored, datacenter);
+          return stored;
+        });
   }
 
   private List<String> insertsOfMissing(Map<String, String> stored, Map<String, String> proposed) {

@@ -91,15 +91,14 @@ public final class StreamSample {
     return requests
         .rowsOfAnyReplica(EventsTable.selectNext(keyspace, id, partitions, row.deletedTo()))
         .thenAccept(events -> count(id, row, events))
-        .exceptionally(
-            failure -> {
-              failures.add(Stages.unwrap(failure));
-              LOG.info(
-                  "The write times of stream '{}' are not checked: {}",
-                  id,
-                  Stages.unwrap(failure).toString());
-              return null;
-            });
+        .exceptionally(failure -> {
+          failures.add(Stages.unwrap(failure));
+          LOG.info(
+              "The write times of stream '{}' are not checked: {}",
+              id,
+              Stages.unwrap(failure).toString());
+          return null;
+        });
   }
 
   /**
@@ -141,12 +140,11 @@ public final class StreamSample {
         id ->
             requests
                 .rows(StreamsTable.selectOne(keyspace, id))
-                .thenAccept(
-                    rows -> {
-                      if (rows.stream().map(StoredStream::of).noneMatch(this::isStillLate)) {
-                        lateWriteTimes.remove(id);
-                      }
-                    }));
+                .thenAccept(rows -> {
+                  if (rows.stream().map(StoredStream::of).noneMatch(this::isStillLate)) {
+                    lateWriteTimes.remove(id);
+                  }
+                }));
   }
 
   private boolean isStillLate(StoredStream stream) {
@@ -197,11 +195,10 @@ public final class StreamSample {
     return requests
         .rowsOfAnyReplica("SELECT * FROM %s.events LIMIT 1".formatted(keyspace))
         // A stream's row is stored before its events, so it is read after them.
-        .thenCompose(
-            events ->
-                events.isEmpty()
-                    ? completedFuture(false)
-                    : requests.rows(StreamsTable.selectSome(keyspace, 1)).thenApply(List::isEmpty))
+        .thenCompose(events ->
+            events.isEmpty()
+                ? completedFuture(false)
+                : requests.rows(StreamsTable.selectSome(keyspace, 1)).thenApply(List::isEmpty))
         .thenApply(areMissing -> areMissing ? Optional.of(refusal) : Optional.empty());
   }
 }

@@ -110,10 +110,7 @@ public final class Truncations {
     return Stages.resultsByItem(
             OF_STREAMS,
             table -> requests.rows("SELECT * FROM %s.%s LIMIT 1".formatted(keyspace, table)))
-        .thenApply(
-            rows ->
-                OF_STREAMS.stream()
-                    .filter(one -> List.of().equals(rows.get(one)))
-                    .collect(toSet()));
+        .thenApply(rows ->
+            OF_STREAMS.stream().filter(one -> List.of().equals(rows.get(one))).collect(toSet()));
   }
 }

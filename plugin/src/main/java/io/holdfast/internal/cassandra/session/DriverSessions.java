@@ -69,9 +69,8 @@ public final class DriverSessions extends CqlSessionBuilder {
     @Override
     public Future<Void> onClose() {
       return super.onClose()
-          .addListener(
-              closed ->
-                  GlobalEventExecutor.INSTANCE.execute(() -> Thread.currentThread().interrupt()));
+          .addListener(closed ->
+              GlobalEventExecutor.INSTANCE.execute(() -> Thread.currentThread().interrupt()));
     }
   }
 }

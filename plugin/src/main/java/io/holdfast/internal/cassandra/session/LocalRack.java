@@ -30,10 +30,9 @@ public record LocalRack(CqlSession session, CassandraSettings settings) {
   /** The reason why the setting has no effect, if it is set. */
   public Optional<String> warning() {
     return named()
-        .flatMap(
-            rack ->
-                obstacle(rack)
-                    .map(why -> "%s is '%s', but has no effect: %s".formatted(PATH, rack, why)));
+        .flatMap(rack ->
+            obstacle(rack)
+                .map(why -> "%s is '%s', but has no effect: %s".formatted(PATH, rack, why)));
   }
 
   private Optional<String> named() {

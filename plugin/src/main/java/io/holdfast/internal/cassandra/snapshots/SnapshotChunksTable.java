@@ -37,7 +37,8 @@ public final class SnapshotChunksTable {
             chunk_nr int,
             payload blob,
             PRIMARY KEY (snapshot_id, chunk_nr))
-          WITH read_repair = 'BLOCKING'""");
+          WITH read_repair = 'BLOCKING'\
+          """);
 
   private static final TableStatement INSERT =
       DEFINITION.statement(
@@ -85,13 +86,12 @@ public final class SnapshotChunksTable {
               BoundStatement insert = statements.get(INSERT).bind(id, chunk, slice.asByteBuffer());
               return send("save a snapshot of", persistenceId, insert);
             })
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                // Nothing refers to these chunks. If their deletion fails, they do no harm.
-                delete(persistenceId, id);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            // Nothing refers to these chunks. If their deletion fails, they do no harm.
+            delete(persistenceId, id);
+          }
+        });
   }
 
   /**
@@ -103,21 +103,17 @@ public final class SnapshotChunksTable {
       String persistenceId, UUID id, int chunks, Reservation room) {
     ByteBuffer[] found = new ByteBuffer[chunks];
     return readInto(found, persistenceId, id, 0)
-        .thenCompose(
-            first -> {
-              if (found[0] == null) {
-                return completedFuture(Optional.empty());
-              }
-              long bytes = COPIES * chunks * found[0].remaining();
-              IntFunction<CompletionStage<Void>> readIfMissing =
-                  i ->
-                      found[i] == null
-                          ? readInto(found, persistenceId, id, i)
-                          : completedFuture(null);
-              return grow(room, found, bytes)
-                  .thenCompose(granted -> forEach(chunks, readIfMissing))
-                  .thenApply(done -> join(found));
-            });
+        .thenCompose(first -> {
+          if (found[0] == null) {
+            return completedFuture(Optional.empty());
+          }
+          long bytes = COPIES * chunks * found[0].remaining();
+          IntFunction<CompletionStage<Void>> readIfMissing =
+              i -> found[i] == null ? readInto(found, persistenceId, id, i) : completedFuture(null);
+          return grow(room, found, bytes)
+              .thenCompose(granted -> forEach(chunks, readIfMissing))
+              .thenApply(done -> join(found));
+        });
   }
 
   /** Grows at once, or else waits. A waiting load must hold nothing, so it drops its chunk. */
@@ -133,13 +129,12 @@ public final class SnapshotChunksTable {
   private CompletionStage<Void> readInto(
       @Nullable ByteBuffer[] found, String persistenceId, UUID id, int chunk) {
     return send("load a snapshot of", persistenceId, statements.get(SELECT).bind(id, chunk))
-        .thenAccept(
-            result -> {
-              Row row = result.one();
-              if (row != null) {
-                found[chunk] = row.getBytesUnsafe("payload");
-              }
-            });
+        .thenAccept(result -> {
+          Row row = result.one();
+          if (row != null) {
+            found[chunk] = row.getBytesUnsafe("payload");
+          }
+        });
   }
 
   private static Optional<ByteString> join(@Nullable ByteBuffer[] chunks) {

@@ -74,29 +74,27 @@ public final class SnapshotLoads {
   private CompletionStage<Optional<SnapshotRow>> attempt(
       String persistenceId, SnapshotCriteria criteria, @Nullable UUID suspectId, Reservation room) {
     return latest(persistenceId, criteria, /* skippedIds= */ Set.of())
-        .thenCompose(
-            latest -> {
-              if (latest.isEmpty()) {
-                return completedFuture(Optional.empty());
-              }
-              Row row = latest.get();
-              SnapshotKey key = SnapshotKey.of(row);
-              if (key.id().equals(suspectId)) {
-                throw chunksLost(persistenceId, key);
-              }
-              long heldBytes = SnapshotChunksTable.COPIES * Columns.sizeOf(row);
-              if (key.chunks() <= 0 && !room.resize(heldBytes)) {
-                // The room cannot grow to the row's size now. Drop the row, wait, and read again.
-                return room.reserve(Need.of(heldBytes))
-                    .thenCompose(admitted -> attempt(persistenceId, criteria, suspectId, room));
-              }
-              return snapshot(persistenceId, row, room)
-                  .thenCompose(
-                      snapshot ->
-                          snapshot.isPresent()
-                              ? completedFuture(Optional.of(checked(snapshot.get(), key)))
-                              : attempt(persistenceId, criteria, key.id(), room));
-            });
+        .thenCompose(latest -> {
+          if (latest.isEmpty()) {
+            return completedFuture(Optional.empty());
+          }
+          Row row = latest.get();
+          SnapshotKey key = SnapshotKey.of(row);
+          if (key.id().equals(suspectId)) {
+            throw chunksLost(persistenceId, key);
+          }
+          long heldBytes = SnapshotChunksTable.COPIES * Columns.sizeOf(row);
+          if (key.chunks() <= 0 && !room.resize(heldBytes)) {
+            // The room cannot grow to the row's size now. Drop the row, wait, and read again.
+            return room.reserve(Need.of(heldBytes))
+                .thenCompose(admitted -> attempt(persistenceId, criteria, suspectId, room));
+          }
+          return snapshot(persistenceId, row, room)
+              .thenCompose(snapshot ->
+                  snapshot.isPresent()
+                      ? completedFuture(Optional.of(checked(snapshot.get(), key)))
+                      : attempt(persistenceId, criteria, key.id(), room));
+        });
   }
 
   private static DamageException chunksLost(String persistenceId, SnapshotKey key) {
@@ -118,11 +116,10 @@ public final class SnapshotLoads {
     }
     return chunks
         .read(persistenceId, key.id(), key.chunks(), room)
-        .thenApply(
-            joined -> {
-              joined.ifPresent(bytes -> largestRow.saw(bytes.size() / key.chunks()));
-              return joined.map(bytes -> SnapshotsTable.snapshot(persistenceId, row, bytes));
-            });
+        .thenApply(joined -> {
+          joined.ifPresent(bytes -> largestRow.saw(bytes.size() / key.chunks()));
+          return joined.map(bytes -> SnapshotsTable.snapshot(persistenceId, row, bytes));
+        });
   }
 
   private static SnapshotRow checked(SnapshotRow snapshot, SnapshotKey key) {
@@ -158,17 +155,14 @@ public final class SnapshotLoads {
     Function<Reservation, CompletionStage<Optional<SnapshotRow>>> readIfWhole =
         room ->
             rows.read(persistenceId, key)
-                .thenCompose(
-                    found ->
-                        found.isEmpty() || !SnapshotsTable.isWhole(found.get(0))
-                            ? completedFuture(Optional.<SnapshotRow>empty())
-                            : snapshot(persistenceId, found.get(0), room));
+                .thenCompose(found ->
+                    found.isEmpty() || !SnapshotsTable.isWhole(found.get(0))
+                        ? completedFuture(Optional.<SnapshotRow>empty())
+                        : snapshot(persistenceId, found.get(0), room));
     return budget
         .with(Use.byNode(), "check a snapshot of '" + persistenceId + "'", oneRow(), readIfWhole)
-        .thenApply(
-            found ->
-                found.isPresent()
-                    && ChecksumIds.isSnapshotChanged(key.id(), found.get().checksum()));
+        .thenApply(found ->
+            found.isPresent() && ChecksumIds.isSnapshotChanged(key.id(), found.get().checksum()));
   }
 
   /** The latest whole row. To filter by time or id, it first finds the key, and then reads that. */
@@ -176,29 +170,26 @@ public final class SnapshotLoads {
       String persistenceId, SnapshotCriteria criteria, Set<UUID> skippedIds) {
     if (!criteria.hasTimeBounds() && skippedIds.isEmpty()) {
       return rows.readLatest(persistenceId, criteria)
-          .thenCompose(
-              found ->
-                  found.isEmpty()
-                      ? completedFuture(Optional.empty())
-                      : wholeOrNext(persistenceId, criteria, skippedIds, found.get(0)));
+          .thenCompose(found ->
+              found.isEmpty()
+                  ? completedFuture(Optional.empty())
+                  : wholeOrNext(persistenceId, criteria, skippedIds, found.get(0)));
     }
     return rows.find(persistenceId, criteria, /* limit= */ 1, skippedIds)
-        .thenCompose(
-            keys ->
-                keys.isEmpty()
-                    ? completedFuture(Optional.empty())
-                    : readByKey(persistenceId, criteria, skippedIds, keys.get(0).key()));
+        .thenCompose(keys ->
+            keys.isEmpty()
+                ? completedFuture(Optional.empty())
+                : readByKey(persistenceId, criteria, skippedIds, keys.get(0).key()));
   }
 
   private CompletionStage<Optional<Row>> readByKey(
       String persistenceId, SnapshotCriteria criteria, Set<UUID> skippedIds, SnapshotKey key) {
     return rows.read(persistenceId, key)
-        .thenCompose(
-            found ->
-                // If there is none, the snapshot was deleted or replaced meanwhile.
-                found.isEmpty()
-                    ? latest(persistenceId, criteria, skippedIds)
-                    : wholeOrNext(persistenceId, criteria, skippedIds, found.get(0)));
+        .thenCompose(found ->
+            // If there is none, the snapshot was deleted or replaced meanwhile.
+            found.isEmpty()
+                ? latest(persistenceId, criteria, skippedIds)
+                : wholeOrNext(persistenceId, criteria, skippedIds, found.get(0)));
   }
 
   /**

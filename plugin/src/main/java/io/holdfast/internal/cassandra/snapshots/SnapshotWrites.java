@@ -66,11 +66,10 @@ public final class SnapshotWrites {
     UUID id = ChecksumIds.snapshotId(Uuids.timeBased(), checksum); // The id stores the checksum.
     return insert(snapshot, id, chunkSize, FIRST_WRITE_TIME)
         .thenCompose(done -> rows.find(snapshot.persistenceId(), sameNumber, Integer.MAX_VALUE))
-        .thenCompose(
-            found ->
-                !found.isEmpty() && found.get(0).key().id().equals(id) // The new row counts.
-                    ? deleteReplaced(snapshot.persistenceId(), id, found)
-                    : saveAgain(snapshot, checksum, chunkSize, id, found));
+        .thenCompose(found ->
+            !found.isEmpty() && found.get(0).key().id().equals(id) // The new row counts.
+                ? deleteReplaced(snapshot.persistenceId(), id, found)
+                : saveAgain(snapshot, checksum, chunkSize, id, found));
   }
 
   private CompletionStage<Void> saveAgain(

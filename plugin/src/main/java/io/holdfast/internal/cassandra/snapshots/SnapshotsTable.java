@@ -48,7 +48,8 @@ public final class SnapshotsTable {
             meta_ser_manifest text,
             meta_payload blob,
             PRIMARY KEY (persistence_id, seq_nr, snapshot_id))
-          WITH CLUSTERING ORDER BY (seq_nr DESC, snapshot_id DESC) AND read_repair = 'BLOCKING'""");
+          WITH CLUSTERING ORDER BY (seq_nr DESC, snapshot_id DESC) AND read_repair = 'BLOCKING'\
+          """);
 
   /**
    * All columns of a row. A read repairs only the columns that it selects, and only columns that
@@ -232,9 +233,8 @@ public final class SnapshotsTable {
           BoundStatement select =
               statements.get(SELECT_KEYS).bind(persistenceId, from, to).setPageSize(pageSize);
           return query("find snapshots of", persistenceId, select, /* canSplit= */ from < to)
-              .thenCompose(
-                  page ->
-                      collect(persistenceId, criteria, limit, passedOver, page, new ArrayList<>()));
+              .thenCompose(page ->
+                  collect(persistenceId, criteria, limit, passedOver, page, new ArrayList<>()));
         });
   }
 
@@ -291,26 +291,22 @@ public final class SnapshotsTable {
         long from, long to, int limit, BiFunction<Long, Long, CompletionStage<List<T>>> query) {
       return query
           .apply(from, to)
-          .exceptionallyCompose(
-              failure ->
-                  from < to
-                          && (Failures.isTooManyTombstones(failure)
-                              || Failures.mayBeTooLarge(failure))
-                      ? halves(from, to, limit, query)
-                      : CompletableFuture.failedFuture(Stages.unwrap(failure)));
+          .exceptionallyCompose(failure ->
+              from < to
+                      && (Failures.isTooManyTombstones(failure) || Failures.mayBeTooLarge(failure))
+                  ? halves(from, to, limit, query)
+                  : CompletableFuture.failedFuture(Stages.unwrap(failure)));
     }
 
     private static <T> CompletionStage<List<T>> halves(
         long from, long to, int limit, BiFunction<Long, Long, CompletionStage<List<T>>> query) {
       long middle = middle(from, to);
       return read(middle, to, limit, query)
-          .thenCompose(
-              upper ->
-                  upper.size() >= limit
-                      ? completedFuture(upper)
-                      : read(from, middle - 1, limit - upper.size(), query)
-                          .thenApply(
-                              lower -> Stream.concat(upper.stream(), lower.stream()).toList()));
+          .thenCompose(upper ->
+              upper.size() >= limit
+                  ? completedFuture(upper)
+                  : read(from, middle - 1, limit - upper.size(), query)
+                      .thenApply(lower -> Stream.concat(upper.stream(), lower.stream()).toList()));
     }
 
     /**

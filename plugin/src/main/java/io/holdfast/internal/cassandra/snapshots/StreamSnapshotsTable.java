@@ -64,7 +64,8 @@ public final class StreamSnapshotsTable {
             content_type text,
             state blob,
             PRIMARY KEY (stream_id, first_version, name, schema_version))
-          WITH read_repair = 'BLOCKING'""");
+          WITH read_repair = 'BLOCKING'\
+          """);
 
   /** An insert up to its schema version. {@code %<s} repeats the keyspace of the DELETE. */
   private static final String BEGIN_INSERT =
@@ -142,11 +143,10 @@ public final class StreamSnapshotsTable {
    */
   public CompletionStage<Void> save(SerializedSnapshot snapshot) {
     return StorageException.withoutEffect(find(snapshot.key()))
-        .thenCompose(
-            found ->
-                found.isPresent() && isRedundant(snapshot, found.get())
-                    ? completedFuture(null)
-                    : insert(snapshot, writeTime(snapshot.version(), found)));
+        .thenCompose(found ->
+            found.isPresent() && isRedundant(snapshot, found.get())
+                ? completedFuture(null)
+                : insert(snapshot, writeTime(snapshot.version(), found)));
   }
 
   private static boolean isRedundant(SerializedSnapshot snapshot, Found found) {
@@ -204,19 +204,18 @@ public final class StreamSnapshotsTable {
   /** Empty also if the snapshot was changed. It is only a copy, and the next one replaces it. */
   public CompletionStage<Optional<SerializedSnapshot>> read(SerializedSnapshot.Key key) {
     return find(key)
-        .thenApply(
-            found -> {
-              if (found.isEmpty() || !found.get().isChanged()) {
-                return found.map(Found::snapshot);
-              }
-              // No static field: PrintSchema loads this class, and must not start the logging.
-              LoggerFactory.getLogger(StreamSnapshotsTable.class)
-                  .warn(
-                      "The snapshot '{}' of stream '{}' is ignored, since it does not match its checksum",
-                      key.name(),
-                      key.streamId());
-              return Optional.empty();
-            });
+        .thenApply(found -> {
+          if (found.isEmpty() || !found.get().isChanged()) {
+            return found.map(Found::snapshot);
+          }
+          // No static field: PrintSchema loads this class, and must not start the logging.
+          LoggerFactory.getLogger(StreamSnapshotsTable.class)
+              .warn(
+                  "The snapshot '{}' of stream '{}' is ignored, since it does not match its checksum",
+                  key.name(),
+                  key.streamId());
+          return Optional.empty();
+        });
   }
 
   /** If this row of {@link #SCAN} is a checksum's row, returns the key of its snapshot. */

@@ -32,15 +32,14 @@ public record CommitLogSyncModes(SortedMap<String, String> byNode) {
   public static CompletionStage<CommitLogSyncModes> read(
       CqlSession session, CassandraSettings settings) {
     return ServerSettings.readOne(session, settings, QuorumNodes.of(session, settings), SETTING)
-        .thenApply(
-            servers -> {
-              SortedMap<String, String> modes = new TreeMap<>();
-              for (ServerSettings server : servers) {
-                String mode = server.values().getOrDefault(SETTING, UNKNOWN);
-                modes.put(server.address(), mode.toLowerCase(Locale.ROOT));
-              }
-              return new CommitLogSyncModes(modes);
-            });
+        .thenApply(servers -> {
+          SortedMap<String, String> modes = new TreeMap<>();
+          for (ServerSettings server : servers) {
+            String mode = server.values().getOrDefault(SETTING, UNKNOWN);
+            modes.put(server.address(), mode.toLowerCase(Locale.ROOT));
+          }
+          return new CommitLogSyncModes(modes);
+        });
   }
 
   /** The nodes that could not be asked. */

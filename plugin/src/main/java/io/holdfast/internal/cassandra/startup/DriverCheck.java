@@ -167,16 +167,15 @@ public final class DriverCheck {
         ? CompletableFuture.completedFuture(null)
         : session
             .refreshSchemaAsync()
-            .thenAccept(
-                metadata -> {
-                  if (!isEnabled || metadata.getKeyspace(keyspace).isEmpty()) {
-                    throw new IllegalStateException(
-                        ("the driver does not read the schema of keyspace '%s', so Holdfast would not"
-                                + " notice that its replication is changed. In"
-                                + " datastax-java-driver.advanced.metadata.schema, set enabled ="
-                                + " true, and let refreshed-keyspaces include the keyspace")
-                            .formatted(settings.keyspace()));
-                  }
-                });
+            .thenAccept(metadata -> {
+              if (!isEnabled || metadata.getKeyspace(keyspace).isEmpty()) {
+                throw new IllegalStateException(
+                    ("the driver does not read the schema of keyspace '%s', so Holdfast would not"
+                            + " notice that its replication is changed. In"
+                            + " datastax-java-driver.advanced.metadata.schema, set enabled ="
+                            + " true, and let refreshed-keyspaces include the keyspace")
+                        .formatted(settings.keyspace()));
+              }
+            });
   }
 }

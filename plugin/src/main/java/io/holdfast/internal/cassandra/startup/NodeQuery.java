@@ -62,11 +62,10 @@ public final class NodeQuery {
       CqlSession session, Node node, SimpleStatement select, Duration timeout) {
     CompletableFuture<List<Cells>> rows =
         completedFuture(node)
-            .thenCompose(
-                asked ->
-                    QuorumNodes.coordinates(asked)
-                        ? askConnected(session, select.setNode(asked).setTimeout(timeout))
-                        : askIgnored(session, asked, select.getQuery(), timeout));
+            .thenCompose(asked ->
+                QuorumNodes.coordinates(asked)
+                    ? askConnected(session, select.setNode(asked).setTimeout(timeout))
+                    : askIgnored(session, asked, select.getQuery(), timeout));
     return Stages.limited(timeout, rows, SharedThreads.workers());
   }
 
@@ -83,14 +82,12 @@ public final class NodeQuery {
     return ((InternalDriverContext) session.getContext())
         .getChannelFactory()
         .connect(node, DriverChannelOptions.DEFAULT)
-        .thenCompose(
-            channel ->
-                AdminRequestHandler.query(channel, cql, timeout, ONE_PAGE, session.getName())
-                    .start()
-                    .whenComplete(
-                        (rows, failure) -> {
-                          var unused = channel.forceClose();
-                        }))
+        .thenCompose(channel ->
+            AdminRequestHandler.query(channel, cql, timeout, ONE_PAGE, session.getName())
+                .start()
+                .whenComplete((rows, failure) -> {
+                  var unused = channel.forceClose();
+                }))
         .thenApply(rows -> StreamSupport.stream(rows.spliterator(), false).map(Cells::of).toList());
   }
 }

@@ -49,11 +49,10 @@ public record ServerSettings(
   public static CompletionStage<List<ServerSettings>> readAll(
       CqlSession session, CassandraSettings settings) {
     return read(session, settings, SELECT, VALUE, TIMEOUT)
-        .thenCompose(
-            servers ->
-                servers.stream().anyMatch(ServerSettings::isKnown)
-                    ? completedFuture(servers)
-                    : read(session, settings, SELECT, VALUE, LONG_TIMEOUT));
+        .thenCompose(servers ->
+            servers.stream().anyMatch(ServerSettings::isKnown)
+                ? completedFuture(servers)
+                : read(session, settings, SELECT, VALUE, LONG_TIMEOUT));
   }
 
   /** Reads one setting. Never fails. */
@@ -105,19 +104,14 @@ public record ServerSettings(
     String address = addressOf(node);
     boolean coordinates = QuorumNodes.coordinates(node);
     return NodeQuery.ask(session, node, select, timeout)
-        .thenApply(
-            rows -> {
-              Map<String, String> values = new HashMap<>();
-              rows.forEach(row -> values.put(row.string("name"), row.string(column)));
-              return new ServerSettings(address, coordinates, values, Optional.empty());
-            })
-        .exceptionally(
-            failure ->
-                new ServerSettings(
-                    address,
-                    coordinates,
-                    Map.of(),
-                    Optional.of(Stages.unwrap(failure).toString())));
+        .thenApply(rows -> {
+          Map<String, String> values = new HashMap<>();
+          rows.forEach(row -> values.put(row.string("name"), row.string(column)));
+          return new ServerSettings(address, coordinates, values, Optional.empty());
+        })
+        .exceptionally(failure ->
+            new ServerSettings(
+                address, coordinates, Map.of(), Optional.of(Stages.unwrap(failure).toString())));
   }
 
   private static String addressOf(Node node) {

@@ -157,24 +157,23 @@ public final class SetupRequests {
 
   private CompletionStage<Void> awaitTables(Set<String> expected, long beganNanos) {
     return ServerSettings.describeKeyspace(session, settings)
-        .thenCompose(
-            answers -> {
-              Optional<String> difference = KnownTables.difference(answers, expected);
-              if (difference.isEmpty()) {
-                return completedFuture(null);
-              }
-              awaited =
-                  "all Cassandra nodes to agree on keyspace '%s' (%s)"
-                      .formatted(settings.keyspace(), difference.get());
-              if (System.nanoTime() - beganNanos > AGREEMENT_TIMEOUT.toNanos()) {
-                throw new StorageException(
-                    "Holdfast has waited %s s for %s. If this lasts, restart the nodes for which `nodetool describecluster` shows another schema version. On a node that was killed while a table was created, run `nodetool reloadlocalschema`"
-                        .formatted(AGREEMENT_TIMEOUT.toSeconds(), awaited),
-                    Effect.NONE);
-              }
-              return Stages.after(AGREEMENT_INTERVAL)
-                  .thenCompose(later -> awaitTables(expected, beganNanos));
-            })
+        .thenCompose(answers -> {
+          Optional<String> difference = KnownTables.difference(answers, expected);
+          if (difference.isEmpty()) {
+            return completedFuture(null);
+          }
+          awaited =
+              "all Cassandra nodes to agree on keyspace '%s' (%s)"
+                  .formatted(settings.keyspace(), difference.get());
+          if (System.nanoTime() - beganNanos > AGREEMENT_TIMEOUT.toNanos()) {
+            throw new StorageException(
+                "Holdfast has waited %s s for %s. If this lasts, restart the nodes for which `nodetool describecluster` shows another schema version. On a node that was killed while a table was created, run `nodetool reloadlocalschema`"
+                    .formatted(AGREEMENT_TIMEOUT.toSeconds(), awaited),
+                Effect.NONE);
+          }
+          return Stages.after(AGREEMENT_INTERVAL)
+              .thenCompose(later -> awaitTables(expected, beganNanos));
+        })
         .whenComplete((done, failure) -> awaited = null);
   }
 
@@ -191,11 +190,10 @@ public final class SetupRequests {
    */
   private CompletionStage<AsyncResultSet> writeConditionally(String cql, int attempts) {
     return execute(cql)
-        .exceptionallyCompose(
-            failure ->
-                attempts > 1 && isContended(Stages.unwrap(failure))
-                    ? writeConditionally(cql, attempts - 1)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            attempts > 1 && isContended(Stages.unwrap(failure))
+                ? writeConditionally(cql, attempts - 1)
+                : failedFuture(failure));
   }
 
   private static boolean isContended(Throwable failure) {
@@ -239,16 +237,15 @@ public final class SetupRequests {
       int pageRows) {
     unanswered.add(cql);
     return statementOf(cql)
-        .thenCompose(
-            statement ->
-                session.executeAsync(
-                    statement
-                        .setNode(node)
-                        .setPageSize(pageRows)
-                        .setExecutionProfileName(settings.driverProfile())
-                        .setConsistencyLevel(level)
-                        .setSerialConsistencyLevel(settings.consistency().serial)
-                        .setTimeout(TIMEOUT)))
+        .thenCompose(statement ->
+            session.executeAsync(
+                statement
+                    .setNode(node)
+                    .setPageSize(pageRows)
+                    .setExecutionProfileName(settings.driverProfile())
+                    .setConsistencyLevel(level)
+                    .setSerialConsistencyLevel(settings.consistency().serial)
+                    .setTimeout(TIMEOUT)))
         .whenComplete((answer, failure) -> unanswered.remove(cql))
         .exceptionallyCompose(failure -> failedFuture(explained(cql, failure, isFinal)));
   }

@@ -101,11 +101,10 @@ public final class DurableStateWrite {
                 ? store(/* inDoubt= */ false, /* attempts= */ 1)
                 : failedFuture(new StorageException("the write was given up", Effect.NONE));
     return log.log(logEntry(), storeUnlessGivenUp)
-        .exceptionallyCompose(
-            failure ->
-                isBegunOrGivenUp.compareAndSet(false, true)
-                    ? logAgain(log, Stages.unwrap(failure), attempts)
-                    : failedFuture(Stages.unwrap(failure)));
+        .exceptionallyCompose(failure ->
+            isBegunOrGivenUp.compareAndSet(false, true)
+                ? logAgain(log, Stages.unwrap(failure), attempts)
+                : failedFuture(Stages.unwrap(failure)));
   }
 
   /** Nothing is stored yet. If Cassandra gave no answer to the log, it is asked again. */
@@ -133,11 +132,10 @@ public final class DurableStateWrite {
   private CompletionStage<OptionalLong> store(boolean inDoubt, int attempts) {
     return storeOnce
         .apply(id)
-        .handle(
-            (stored, failure) ->
-                failure == null
-                    ? outcome(stored, inDoubt || stored.wasRepeated())
-                    : retryIfInDoubt(Stages.unwrap(failure), inDoubt, attempts))
+        .handle((stored, failure) ->
+            failure == null
+                ? outcome(stored, inDoubt || stored.wasRepeated())
+                : retryIfInDoubt(Stages.unwrap(failure), inDoubt, attempts))
         .thenCompose(outcome -> outcome);
   }
 

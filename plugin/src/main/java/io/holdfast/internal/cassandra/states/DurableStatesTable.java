@@ -60,7 +60,8 @@ public final class DurableStatesTable {
             ser_manifest text,
             payload blob,
             refused_writes map<bigint, boolean>)
-          WITH read_repair = 'BLOCKING'""",
+          WITH read_repair = 'BLOCKING'\
+          """,
           "refused_writes map<bigint, boolean>"); // added to the tables of earlier builds
 
   private static final String SELECT_ROWS =
@@ -233,11 +234,10 @@ public final class DurableStatesTable {
             () ->
                 "store revision %s of the state of '%s'"
                     .formatted(row.revision(), row.persistenceId()))
-        .thenApply(
-            answer ->
-                answer.result().wasApplied()
-                    ? new Stored(row.revision(), writeId, answer.mayFollowOwnAttempt())
-                    : storedInstead(answer));
+        .thenApply(answer ->
+            answer.result().wasApplied()
+                ? new Stored(row.revision(), writeId, answer.mayFollowOwnAttempt())
+                : storedInstead(answer));
   }
 
   /** A revision as a condition must name it: the column is null before the first write. */
@@ -260,14 +260,12 @@ public final class DurableStatesTable {
    */
   public CompletionStage<DurableStateRow> decide(LogEntry write, Use use) {
     return read(write.persistenceId(), use)
-        .thenCompose(
-            found ->
-                found.isDecided(write)
-                    ? completedFuture(found.latest())
-                    : refuse(write, found.latest())
-                        .thenCompose(
-                            refused ->
-                                refused ? completedFuture(found.latest()) : decide(write, use)));
+        .thenCompose(found ->
+            found.isDecided(write)
+                ? completedFuture(found.latest())
+                : refuse(write, found.latest())
+                    .thenCompose(
+                        refused -> refused ? completedFuture(found.latest()) : decide(write, use)));
   }
 
   /** Returns false if another revision is stored now. */

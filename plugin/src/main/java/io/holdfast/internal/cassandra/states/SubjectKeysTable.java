@@ -44,7 +44,8 @@ public final class SubjectKeysTable {
             encrypted_key blob,
             created_at timestamp,
             erased_at timestamp)
-          WITH read_repair = 'BLOCKING'""");
+          WITH read_repair = 'BLOCKING'\
+          """);
 
   private static final TableStatement SELECT =
       DEFINITION.statement(
@@ -120,19 +121,17 @@ public final class SubjectKeysTable {
     TableStatement insert = key.isErased() ? CREATE_ERASED : CREATE;
     Instant time = key.isErased() ? key.erasedAt() : key.createdAt();
     return write("store", subject, insert, subject, key.encrypted().asByteBuffer(), time)
-        .thenApply(
-            result ->
-                result.wasApplied() ? key : key(requireNonNull(result.one(), "the stored key")));
+        .thenApply(result ->
+            result.wasApplied() ? key : key(requireNonNull(result.one(), "the stored key")));
   }
 
   /** Returns whether the subject ever had a key. If that read fails, the key is still erased. */
   public CompletionStage<Boolean> erase(String subject) {
     return write("erase", subject, ERASE, Instant.now(), subject)
-        .thenCompose(
-            first ->
-                first.wasApplied()
-                    ? completedFuture(first)
-                    : write("erase", subject, ERASE_AGAIN, subject))
+        .thenCompose(first ->
+            first.wasApplied()
+                ? completedFuture(first)
+                : write("erase", subject, ERASE_AGAIN, subject))
         .thenCompose(erased -> StorageException.ofUnknownEffect(read(subject)))
         .thenApply(found -> found.isPresent() && found.get().createdAt() != null);
   }

@@ -41,7 +41,8 @@ public final class ParkedEventsTable {
             parked_at timestamp,
             part_offset text,
             PRIMARY KEY ((name, instance), stream_id, version, generation))
-          WITH read_repair = 'BLOCKING'""",
+          WITH read_repair = 'BLOCKING'\
+          """,
           "part_offset text");
 
   // The timestamps are fixed, so that neither a clock nor a retry can bring back a removed row.
@@ -115,12 +116,9 @@ public final class ParkedEventsTable {
       String name, int instance, CompletionStage<AsyncResultSet> firstPage, int limit) {
     return firstPage
         .thenCompose(page -> readOn(name, instance, page, new ArrayList<>(), limit))
-        .exceptionallyCompose(
-            failure ->
-                failedFuture(
-                    Failures.isTooManyTombstones(failure)
-                        ? tooManyRemoved(name, failure)
-                        : failure));
+        .exceptionallyCompose(failure ->
+            failedFuture(
+                Failures.isTooManyTombstones(failure) ? tooManyRemoved(name, failure) : failure));
   }
 
   private static StorageException tooManyRemoved(String name, Throwable failure) {

@@ -135,14 +135,13 @@ public final class SubscriptionInstancesTable {
    */
   public CompletionStage<InstanceRow> take(String name, int instance, UUID owner) {
     return read(name, instance)
-        .thenCompose(
-            found -> {
-              UUID before = found.map(InstanceRow::owner).orElse(null);
-              return owner.equals(before)
-                  ? completedFuture(found.orElseThrow())
-                  : send("take over", name, instance, TAKE, owner, name, instance, before)
-                      .thenCompose(done -> take(name, instance, owner));
-            });
+        .thenCompose(found -> {
+          UUID before = found.map(InstanceRow::owner).orElse(null);
+          return owner.equals(before)
+              ? completedFuture(found.orElseThrow())
+              : send("take over", name, instance, TAKE, owner, name, instance, before)
+                  .thenCompose(done -> take(name, instance, owner));
+        });
   }
 
   /**
@@ -222,15 +221,14 @@ public final class SubscriptionInstancesTable {
                 requests.readAll(
                     statements.get(SELECT_BEATS).bind(some, SubscriptionInstancesKeys.PULSE),
                     () -> "read the pulses of subscriptions"))
-        .thenAccept(
-            rows -> {
-              Map<String, Row> found = new HashMap<>();
-              rows.forEach(row -> found.put(requireNonNull(row.getString("name")), row));
-              for (BeatRead read : reads) {
-                Optional<Row> pulseRow = Optional.ofNullable(found.get(read.pulse()));
-                read.beat().complete(pulseRow.map(row -> row.getInstant("reported_at")));
-              }
-            });
+        .thenAccept(rows -> {
+          Map<String, Row> found = new HashMap<>();
+          rows.forEach(row -> found.put(requireNonNull(row.getString("name")), row));
+          for (BeatRead read : reads) {
+            Optional<Row> pulseRow = Optional.ofNullable(found.get(read.pulse()));
+            read.beat().complete(pulseRow.map(row -> row.getInstant("reported_at")));
+          }
+        });
   }
 
   /** Replaces the holder of the lease for replays. Returns whether {@code next} holds it now. */

@@ -45,7 +45,8 @@ public final class SubscriptionsTable {
             next_instances int,
             build text,
             interruption timeuuid)
-          WITH read_repair = 'BLOCKING'""",
+          WITH read_repair = 'BLOCKING'\
+          """,
           "first_instances int",
           "next_instances int",
           "build text",
@@ -143,14 +144,13 @@ public final class SubscriptionsTable {
         .readPartitions(
             names,
             some -> byName(statements.get(SELECT_SOME).bind(some)).thenApply(part -> List.of(part)))
-        .thenApply(
-            parts -> {
-              SortedMap<String, SubscriptionRow> all = new TreeMap<>();
-              for (Map<String, SubscriptionRow> part : parts) {
-                all.putAll(part);
-              }
-              return all;
-            });
+        .thenApply(parts -> {
+          SortedMap<String, SubscriptionRow> all = new TreeMap<>();
+          for (Map<String, SubscriptionRow> part : parts) {
+            all.putAll(part);
+          }
+          return all;
+        });
   }
 
   public CompletionStage<SortedMap<String, SubscriptionRow>> readAll() {
@@ -192,11 +192,10 @@ public final class SubscriptionsTable {
 
   private CompletionStage<Boolean> reset(String name, UUID generation, String beginsAt) {
     return read(name)
-        .thenCompose(
-            before ->
-                before.isEmpty() || before.get().nextInstances() != 0
-                    ? completedFuture(false)
-                    : resetFrom(before.get().generation(), name, generation, beginsAt));
+        .thenCompose(before ->
+            before.isEmpty() || before.get().nextInstances() != 0
+                ? completedFuture(false)
+                : resetFrom(before.get().generation(), name, generation, beginsAt));
   }
 
   /** Begins again if another reset has replaced the former generation meanwhile. */
@@ -259,11 +258,8 @@ public final class SubscriptionsTable {
       Supplier<CompletionStage<Boolean>> change, Supplier<CompletionStage<Boolean>> isDone) {
     return change
         .get()
-        .exceptionallyCompose(
-            failure ->
-                isDone
-                    .get()
-                    .thenCompose(done -> done ? completedFuture(true) : failedFuture(failure)));
+        .exceptionallyCompose(failure ->
+            isDone.get().thenCompose(done -> done ? completedFuture(true) : failedFuture(failure)));
   }
 
   private CompletionStage<AsyncResultSet> send(

@@ -68,18 +68,17 @@ public final class TableScan<T> {
     }
     return requests
         .readPage(select.setPageSize(pageRows()), "%s", operation)
-        .thenCompose(
-            page -> {
-              nextRequest = page.hasMorePages() ? Requests.following(page) : null;
-              List<T> rows = new ArrayList<>(page.remaining());
-              int largest = 1;
-              for (Row row : page.currentPage()) {
-                largest = Math.max(largest, Columns.sizeOf(row));
-                rows.add(reader.apply(row));
-              }
-              largestRow.saw(largest);
-              return rows.isEmpty() ? next() : completedFuture(rows);
-            });
+        .thenCompose(page -> {
+          nextRequest = page.hasMorePages() ? Requests.following(page) : null;
+          List<T> rows = new ArrayList<>(page.remaining());
+          int largest = 1;
+          for (Row row : page.currentPage()) {
+            largest = Math.max(largest, Columns.sizeOf(row));
+            rows.add(reader.apply(row));
+          }
+          largestRow.saw(largest);
+          return rows.isEmpty() ? next() : completedFuture(rows);
+        });
   }
 
   /** All rows from here on. */
@@ -89,10 +88,9 @@ public final class TableScan<T> {
 
   private CompletionStage<List<T>> all(List<T> before) {
     return next()
-        .thenCompose(
-            rows -> {
-              before.addAll(rows);
-              return rows.isEmpty() ? completedFuture(before) : all(before);
-            });
+        .thenCompose(rows -> {
+          before.addAll(rows);
+          return rows.isEmpty() ? completedFuture(before) : all(before);
+        });
   }
 }

@@ -41,13 +41,12 @@ public record TableStatement(String cql) {
   private static String withOwnTimeToLive(String statement) {
     return WRITE
         .matcher(statement)
-        .replaceAll(
-            write -> {
-              String options = write.group(2);
-              if (options == null) {
-                return "$1 USING TTL 0";
-              }
-              return options.endsWith("TTL") ? "$1$2" : "$1 USING TTL 0 AND";
-            });
+        .replaceAll(write -> {
+          String options = write.group(2);
+          if (options == null) {
+            return "$1 USING TTL 0";
+          }
+          return options.endsWith("TTL") ? "$1$2" : "$1 USING TTL 0 AND";
+        });
   }
 }

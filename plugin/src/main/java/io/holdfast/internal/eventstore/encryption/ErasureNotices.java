@@ -78,20 +78,18 @@ public final class ErasureNotices {
           completedFuture(log) // If the store throws, the stage fails.
               .thenCompose(ErasureLog::last)
               .thenCompose(this::followTo)
-              .whenComplete(
-                  (done, failure) -> {
-                    polledNanos = System.nanoTime();
-                    isPolling.set(false);
-                  });
+              .whenComplete((done, failure) -> {
+                polledNanos = System.nanoTime();
+                isPolling.set(false);
+              });
     }
   }
 
   private CompletionStage<Void> followTo(long last) {
     return log.entries(Math.max(followedTo, last - MAX_PER_POLL), last)
-        .thenAccept(
-            entries -> {
-              entries.stream().map(ErasureLog.Entry::subject).forEach(dropKey.andThen(this::add));
-              followedTo = last;
-            });
+        .thenAccept(entries -> {
+          entries.stream().map(ErasureLog.Entry::subject).forEach(dropKey.andThen(this::add));
+          followedTo = last;
+        });
   }
 }

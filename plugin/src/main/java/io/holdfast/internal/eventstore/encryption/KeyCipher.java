@@ -18,12 +18,11 @@ record KeyCipher(Streams streams, MasterKey masterKey) {
 
   /** A new key, which is not stored yet. */
   CompletionStage<StoredKey> generate(String subject) {
-    return streams.blocking(
-        () -> {
-          byte[] key = new byte[KEY_BYTES];
-          RANDOM.nextBytes(key);
-          return new StoredKey(subject, encrypted(subject, key), Instant.now(), null);
-        });
+    return streams.blocking(() -> {
+      byte[] key = new byte[KEY_BYTES];
+      RANDOM.nextBytes(key);
+      return new StoredKey(subject, encrypted(subject, key), Instant.now(), null);
+    });
   }
 
   CompletionStage<byte[]> decrypt(StoredKey stored) {

@@ -71,13 +71,11 @@ final class KeyRotation {
   private CompletionStage<Long> scan(Supplier<CompletionStage<List<StoredKey>>> pages) {
     return pages
         .get()
-        .thenCompose(
-            page ->
-                page.isEmpty()
-                    ? result()
-                    : Stages.all(
-                            page.stream().filter(key -> !key.isErased()).toList(), this::reencrypt)
-                        .thenCompose(done -> scan(pages)));
+        .thenCompose(page ->
+            page.isEmpty()
+                ? result()
+                : Stages.all(page.stream().filter(key -> !key.isErased()).toList(), this::reencrypt)
+                    .thenCompose(done -> scan(pages)));
   }
 
   private CompletionStage<Boolean> reencrypt(StoredKey key) {

@@ -51,11 +51,10 @@ final class MasterKeyCheck {
   private CompletionStage<Void> decrypt(StoredKey key) {
     return cipher
         .decrypt(key)
-        .thenCompose(
-            secret -> {
-              passed = new Passed(key.encrypted(), System.nanoTime());
-              return read();
-            })
+        .thenCompose(secret -> {
+          passed = new Passed(key.encrypted(), System.nanoTime());
+          return read();
+        })
         .thenCompose(
             now -> now.encrypted().equals(key.encrypted()) ? completedFuture(null) : decrypt(now));
   }
@@ -63,10 +62,9 @@ final class MasterKeyCheck {
   private CompletionStage<StoredKey> read() {
     return completedFuture(MASTER_KEY_CHECK)
         .thenCompose(store::read)
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? completedFuture(found.get())
-                    : cipher.generate(MASTER_KEY_CHECK).thenCompose(store::create));
+        .thenCompose(found ->
+            found.isPresent()
+                ? completedFuture(found.get())
+                : cipher.generate(MASTER_KEY_CHECK).thenCompose(store::create));
   }
 }

@@ -106,10 +106,9 @@ public final class SubjectEncryption {
 
   /** The form that {@link #toWrite(Collection)} would store beside the ciphertext. */
   public Optional<SerializedPayload> redactedForm(TypedPayload event) {
-    return WithheldFailures.call(
-        () ->
-            new FrozenPayloads(plain, List.of(event), subjectOf, redaction)
-                .redacted(event.type(), event.payload()));
+    return WithheldFailures.call(() ->
+        new FrozenPayloads(plain, List.of(event), subjectOf, redaction)
+            .redacted(event.type(), event.payload()));
   }
 
   /** A serializer that reads these payloads. */
@@ -158,10 +157,9 @@ public final class SubjectEncryption {
     private Optional<SerializedPayload> redact(
         TypedPayload event, BiFunction<String, Object, Optional<?>> redaction) {
       return Optional.ofNullable(redaction.apply(event.type(), event.payload()))
-          .orElseThrow(
-              () ->
-                  SerializationException.withSummary(
-                      "the function of redaction has returned null; return Optional.empty() instead"))
+          .orElseThrow(() ->
+              SerializationException.withSummary(
+                  "the function of redaction has returned null; return Optional.empty() instead"))
           .map(form -> serializeForm(event, form));
     }
 

@@ -94,12 +94,11 @@ public final class SubjectKeys {
                 .thenCompose(
                     found -> found.isPresent() ? completedFuture(found) : ifMissing.apply(subject));
     return Stages.resultsByItem(subjects, loadOne)
-        .thenApply(
-            loaded -> {
-              Map<String, SubjectKey> keys = new HashMap<>();
-              loaded.forEach((subject, key) -> key.ifPresent(found -> keys.put(subject, found)));
-              return keys;
-            });
+        .thenApply(loaded -> {
+          Map<String, SubjectKey> keys = new HashMap<>();
+          loaded.forEach((subject, key) -> key.ifPresent(found -> keys.put(subject, found)));
+          return keys;
+        });
   }
 
   /** Shares a recent read, even one in flight. Failures and missing keys leave the cache. */
@@ -119,29 +118,26 @@ public final class SubjectKeys {
     }
     var unused =
         read(subject, expired)
-            .whenComplete(
-                (key, failure) -> {
-                  if (failure != null || key.isEmpty()) {
-                    synchronized (known) {
-                      known.computeIfPresent(
-                          subject, (id, now) -> now.equals(loading) ? null : now);
-                    }
-                  } else if (key.get().isErased() && !key.equals(expired)) {
-                    notices.add(subject);
-                  }
-                  Stages.complete(loading.key(), key, failure);
-                });
+            .whenComplete((key, failure) -> {
+              if (failure != null || key.isEmpty()) {
+                synchronized (known) {
+                  known.computeIfPresent(subject, (id, now) -> now.equals(loading) ? null : now);
+                }
+              } else if (key.get().isErased() && !key.equals(expired)) {
+                notices.add(subject);
+              }
+              Stages.complete(loading.key(), key, failure);
+            });
     return loading.key();
   }
 
   private CompletionStage<Optional<SubjectKey>> read(String subject, Optional<SubjectKey> expired) {
     return completedFuture(subject) // If the store throws, the stage fails.
         .thenCompose(store::read)
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? renewedOrDecrypted(found.get(), expired).thenApply(Optional::of)
-                    : completedFuture(Optional.<SubjectKey>empty()));
+        .thenCompose(found ->
+            found.isPresent()
+                ? renewedOrDecrypted(found.get(), expired).thenApply(Optional::of)
+                : completedFuture(Optional.<SubjectKey>empty()));
   }
 
   private CompletionStage<SubjectKey> renewedOrDecrypted(
@@ -220,13 +216,12 @@ public final class SubjectKeys {
         subject ->
             store
                 .read(subject)
-                .thenAccept(
-                    row -> {
-                      row.filter(StoredKey::isErased).ifPresent(erased -> recordErased(subject));
-                      if (row.map(StoredKey::isErased).orElse(true)) {
-                        lacksOne.set(true);
-                      }
-                    });
+                .thenAccept(row -> {
+                  row.filter(StoredKey::isErased).ifPresent(erased -> recordErased(subject));
+                  if (row.map(StoredKey::isErased).orElse(true)) {
+                    lacksOne.set(true);
+                  }
+                });
     return Stages.atATime(MAX_READS, subjects, check).thenApply(done -> lacksOne.get());
   }
 

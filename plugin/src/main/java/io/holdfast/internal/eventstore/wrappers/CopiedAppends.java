@@ -112,20 +112,19 @@ final class CopiedAppends extends WatchedCall {
         follow(event, batch.expectedVersion());
       }
     }
-    return super.run(
-        own -> {
-          try {
-            return toWrapper.send(own);
-          } catch (Throwable thrown) {
-            Throwable cause = Stages.unwrap(thrown);
-            boolean isRefusal =
-                cause instanceof EventStoreException || cause instanceof CommandRefusedException;
-            if (!isRefusal || (isEmpty() && !hasSuspects((RuntimeException) cause))) {
-              throw thrown;
-            }
-            return failedFuture(thrown); // A blocking wrapper has refused too late.
-          }
-        });
+    return super.run(own -> {
+      try {
+        return toWrapper.send(own);
+      } catch (Throwable thrown) {
+        Throwable cause = Stages.unwrap(thrown);
+        boolean isRefusal =
+            cause instanceof EventStoreException || cause instanceof CommandRefusedException;
+        if (!isRefusal || (isEmpty() && !hasSuspects((RuntimeException) cause))) {
+          throw thrown;
+        }
+        return failedFuture(thrown); // A blocking wrapper has refused too late.
+      }
+    });
   }
 
   /** An audit stream may reuse the condition, and a mirror in another store the whole input. */
@@ -214,18 +213,16 @@ final class CopiedAppends extends WatchedCall {
     }
     return Stages.results(
             copies(), copy -> copy.outcome().thenApply(done -> new Answer(copy, done)))
-        .thenCompose(
-            answers -> {
-              Set<String> refused = new HashSet<>();
-              answers.stream()
-                  .filter(Answer::isRefused)
-                  .forEach(one -> refused.add(one.copy().streamId()));
-              boolean isPassedOn = answers.stream().anyMatch(one -> one.explains(refusal));
-              return Stages.results(
-                  answers,
-                  one ->
-                      mayBeCall(one, refused.contains(one.copy().streamId()), refusal, isPassedOn));
-            })
+        .thenCompose(answers -> {
+          Set<String> refused = new HashSet<>();
+          answers.stream()
+              .filter(Answer::isRefused)
+              .forEach(one -> refused.add(one.copy().streamId()));
+          boolean isPassedOn = answers.stream().anyMatch(one -> one.explains(refusal));
+          return Stages.results(
+              answers,
+              one -> mayBeCall(one, refused.contains(one.copy().streamId()), refusal, isPassedOn));
+        })
         .handle((found, failure) -> failure != null || found.contains(true));
   }
 

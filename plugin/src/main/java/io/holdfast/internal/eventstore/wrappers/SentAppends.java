@@ -133,9 +133,8 @@ class SentAppends {
   /** The wrapper's answer, unless the outcomes of the sent appends contradict it. */
   CompletionStage<AppendAllOutcome> verified(CompletionStage<AppendAllOutcome> answer) {
     CompletionStage<AppendAllOutcome> own =
-        answer.thenCompose(
-            outcome ->
-                outcome instanceof AppendAllOutcome.Stored stored ? verifyStored(stored) : answer);
+        answer.thenCompose(outcome ->
+            outcome instanceof AppendAllOutcome.Stored stored ? verifyStored(stored) : answer);
     return Stages.unwrapped(ifRefused(own, refusal -> verifyRefusal(own, refusal)));
   }
 
@@ -168,17 +167,16 @@ class SentAppends {
       CompletionStage<AppendAllOutcome> answer,
       Function<RuntimeException, CompletionStage<AppendAllOutcome>> replace) {
     return answer
-        .handle(
-            (outcome, failure) -> {
-              if (failure != null) {
-                return Stages.unwrap(failure) instanceof CommandRefusedException refusal
-                    ? replace.apply(refusal)
-                    : answer;
-              }
-              return outcome.writeStatus() == WriteStatus.NOT_STORED
-                  ? replace.apply(outcome.failure().orElseThrow())
-                  : answer;
-            })
+        .handle((outcome, failure) -> {
+          if (failure != null) {
+            return Stages.unwrap(failure) instanceof CommandRefusedException refusal
+                ? replace.apply(refusal)
+                : answer;
+          }
+          return outcome.writeStatus() == WriteStatus.NOT_STORED
+              ? replace.apply(outcome.failure().orElseThrow())
+              : answer;
+        })
         .thenCompose(stage -> stage);
   }
 
@@ -191,26 +189,25 @@ class SentAppends {
     }
     return outcomes()
         .thenApply(SentAppends::writes)
-        .thenCompose(
-            writes -> {
-              if (writes.isEmpty()) {
-                return answer;
-              } else if (isSentOnce) {
-                LOG.error(
-                    "A wrapper has failed after it sent an append to stream '{}'. The caller gets the append's own outcome, {}. Handle the failure in the wrapper, or move that work to a durable subscription",
-                    streamId(),
-                    writes.get(0).writeStatus(),
-                    refusal);
-                return completedFuture(writes.get(0));
-              }
-              return completedFuture(
-                  AppendOutcomes.failed(
-                      new UnknownOutcomeException(
-                          streamId(),
-                          "a wrapper has refused an append to stream '%s' after it sent it more than once, in part, or to other streams, and events may be stored; let it refuse before it sends"
-                              .formatted(streamId()),
-                          refusal)));
-            });
+        .thenCompose(writes -> {
+          if (writes.isEmpty()) {
+            return answer;
+          } else if (isSentOnce) {
+            LOG.error(
+                "A wrapper has failed after it sent an append to stream '{}'. The caller gets the append's own outcome, {}. Handle the failure in the wrapper, or move that work to a durable subscription",
+                streamId(),
+                writes.get(0).writeStatus(),
+                refusal);
+            return completedFuture(writes.get(0));
+          }
+          return completedFuture(
+              AppendOutcomes.failed(
+                  new UnknownOutcomeException(
+                      streamId(),
+                      "a wrapper has refused an append to stream '%s' after it sent it more than once, in part, or to other streams, and events may be stored; let it refuse before it sends"
+                          .formatted(streamId()),
+                      refusal)));
+        });
   }
 
   /**

@@ -95,11 +95,10 @@ final class UnrecognizedAppends extends WatchedCall {
 
   @Override
   CompletionStage<AppendAllOutcome> run(Append wrapper) {
-    return super.run(
-        own -> {
-          watch();
-          return AppendOutcomes.outcomeOf(own, wrapper).whenComplete((done, failure) -> end());
-        });
+    return super.run(own -> {
+      watch();
+      return AppendOutcomes.outcomeOf(own, wrapper).whenComplete((done, failure) -> end());
+    });
   }
 
   /** Sends an append that has the command's condition. */
@@ -198,14 +197,13 @@ final class UnrecognizedAppends extends WatchedCall {
   CompletionStage<Boolean> mayBeStored(RuntimeException refusal) {
     List<Arrival> suspects = suspects(refusal);
     return writtenBy(suspects.stream().filter(this::resemblesCommand).toList())
-        .thenCompose(
-            alike ->
-                alike.isUnknown() // It may be stored after a read.
-                    ? completedFuture(true)
-                    : writtenBy(suspects)
-                        .thenCompose(
-                            all -> isInStreams(hasMissedArrivals() ? WrittenEvents.UNKNOWN : all))
-                        .exceptionally(unreadable -> !alike.isEmpty() || hasMissedArrivals()));
+        .thenCompose(alike ->
+            alike.isUnknown() // It may be stored after a read.
+                ? completedFuture(true)
+                : writtenBy(suspects)
+                    .thenCompose(
+                        all -> isInStreams(hasMissedArrivals() ? WrittenEvents.UNKNOWN : all))
+                    .exceptionally(unreadable -> !alike.isEmpty() || hasMissedArrivals()));
   }
 
   private static CompletionStage<WrittenEvents> writtenBy(List<Arrival> arrivals) {

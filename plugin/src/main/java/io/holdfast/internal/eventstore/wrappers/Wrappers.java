@@ -41,12 +41,11 @@ public final class Wrappers {
       return sent.verified(
           AppendOutcomes.outcomeOf(
                   input, given -> wrapper.onAppend(given, changed -> sent.send(changed, next)))
-              .whenComplete(
-                  (answer, failure) -> {
-                    if (sent.isEmpty()) {
-                      UnrecognizedAppends.notSent(input);
-                    }
-                  }));
+              .whenComplete((answer, failure) -> {
+                if (sent.isEmpty()) {
+                  UnrecognizedAppends.notSent(input);
+                }
+              }));
     };
   }
 

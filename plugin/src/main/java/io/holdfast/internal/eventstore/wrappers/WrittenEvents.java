@@ -57,13 +57,12 @@ record WrittenEvents(Set<String> ids, Set<Long> versions, boolean isUnknown) {
     ReadStreamOptions next = ReadStreamOptions.all().fromVersion(from).limit(PAGE_EVENTS);
     return store
         .readStream(streamId, next, StreamPages.PAGE_BYTES)
-        .thenCompose(
-            page -> {
-              boolean isFound = mayBeOn(page, from);
-              return isFound || page.continueFrom().isEmpty()
-                  ? completedFuture(isFound)
-                  : mayBeIn(store, streamId, page.continueFrom().getAsLong());
-            });
+        .thenCompose(page -> {
+          boolean isFound = mayBeOn(page, from);
+          return isFound || page.continueFrom().isEmpty()
+              ? completedFuture(isFound)
+              : mayBeIn(store, streamId, page.continueFrom().getAsLong());
+        });
   }
 
   private boolean mayBeOn(ReadStreamResult page, long from) {

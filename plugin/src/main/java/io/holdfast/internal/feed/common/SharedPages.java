@@ -88,15 +88,14 @@ public final class SharedPages<K, V> {
     Page<V> replaced = pages.remove(key);
     weight -= replaced == null ? 0 : replaced.weight;
     pages.put(key, page);
-    content.whenComplete(
-        (value, failure) -> {
-          if (failure == null) {
-            arrived(key, page, weigher.applyAsLong(value));
-          } else {
-            failed(key, page);
-          }
-          Stages.complete(weighed, value, failure);
-        });
+    content.whenComplete((value, failure) -> {
+      if (failure == null) {
+        arrived(key, page, weigher.applyAsLong(value));
+      } else {
+        failed(key, page);
+      }
+      Stages.complete(weighed, value, failure);
+    });
     return page;
   }
 

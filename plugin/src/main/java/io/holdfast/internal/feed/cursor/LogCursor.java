@@ -176,17 +176,15 @@ public final class LogCursor {
 
   /** When the stage completes, runs {@code next} on the host, and then {@link #advance}. */
   private <T> void onAnswer(CompletionStage<T> stage, Consumer<T> next) {
-    stage.whenComplete(
-        (result, failure) ->
-            host.execute(
-                () -> {
-                  if (failure != null) {
-                    fail(interrupted(Stages.unwrap(failure)));
-                  } else if (!isStopped) {
-                    next.accept(result);
-                    advance();
-                  }
-                }));
+    stage.whenComplete((result, failure) ->
+        host.execute(() -> {
+          if (failure != null) {
+            fail(interrupted(Stages.unwrap(failure)));
+          } else if (!isStopped) {
+            next.accept(result);
+            advance();
+          }
+        }));
   }
 
   /** Adds the offset at which the reader can resume, unless a row is only partly delivered. */

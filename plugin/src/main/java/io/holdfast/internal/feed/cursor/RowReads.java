@@ -170,11 +170,10 @@ final class RowReads {
         plan == null
             ? rows
             : rows.stream()
-                .map(
-                    row ->
-                        plan.needed().next(row.position()) > row.position()
-                            ? row.withoutBatches()
-                            : row)
+                .map(row ->
+                    plan.needed().next(row.position()) > row.position()
+                        ? row.withoutBatches()
+                        : row)
                 .toList());
   }
 
@@ -182,11 +181,10 @@ final class RowReads {
     CompletionStage<Runnable> nextStep =
         logs.readShared(id, merge.nextToRead(id), isKnownStored(merge, id), readerBegan, lanes)
             .<Runnable>thenApply(rows -> () -> add(merge, id, rows))
-            .exceptionallyCompose(
-                failure ->
-                    Stages.unwrap(failure) instanceof ExpiredOffsetException expired
-                        ? completedFuture(() -> passDeleted(merge, id, expired))
-                        : failedFuture(failure));
+            .exceptionallyCompose(failure ->
+                Stages.unwrap(failure) instanceof ExpiredOffsetException expired
+                    ? completedFuture(() -> passDeleted(merge, id, expired))
+                    : failedFuture(failure));
     await(id, nextStep, Runnable::run);
   }
 
@@ -234,24 +232,20 @@ final class RowReads {
     long next = merge.nextToRead(id);
     boolean stopsAtEnd = merge.storedTo(id) > 0;
     return NeededRows.read(logs.queries(), id, next, keys)
-        .thenCompose(
-            needed ->
-                stopsAtEnd || needed.end() == next
-                    ? completedFuture(needed)
-                    : wasStored(id, needed.end() - 1)
-                        .thenApply(stored -> stored ? needed : NeededRows.all(next)));
+        .thenCompose(needed ->
+            stopsAtEnd || needed.end() == next
+                ? completedFuture(needed)
+                : wasStored(id, needed.end() - 1)
+                    .thenApply(stored -> stored ? needed : NeededRows.all(next)));
   }
 
   private CompletionStage<Boolean> wasStored(UUID id, long position) {
     return logs.queries()
         .contains(id, position)
-        .thenCompose(
-            found ->
-                found
-                    ? completedFuture(true)
-                    : logs.storage()
-                        .readLogBegin(id)
-                        .thenApply(begin -> position < begin.position()));
+        .thenCompose(found ->
+            found
+                ? completedFuture(true)
+                : logs.storage().readLogBegin(id).thenApply(begin -> position < begin.position()));
   }
 
   private <T> void await(UUID id, CompletionStage<T> read, Consumer<T> next) {

@@ -222,13 +222,12 @@ public final class CopyReads {
     return storage
         .with(tables -> tables.copies().read(keys.stream().map(Key::place).toList(), lanes))
         .exceptionally(failure -> Map.of())
-        .thenApply(
-            byPlace -> {
-              recordSizes(byPlace);
-              Function<Key, StoredCopies> pageOf =
-                  key -> byPlace.getOrDefault(key.place(), StoredCopies.none(key.place()));
-              return keys.stream().collect(Collectors.toMap(key -> key, pageOf));
-            });
+        .thenApply(byPlace -> {
+          recordSizes(byPlace);
+          Function<Key, StoredCopies> pageOf =
+              key -> byPlace.getOrDefault(key.place(), StoredCopies.none(key.place()));
+          return keys.stream().collect(Collectors.toMap(key -> key, pageOf));
+        });
   }
 
   private void recordSizes(Map<CopyPlace, StoredCopies> read) {

@@ -33,13 +33,12 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
   /** The same positions as a beginning for readers. */
   public LogPositions logPositions() {
     SortedMap<Long, Long> open = new TreeMap<>();
-    positions.forEach(
-        (id, position) -> {
-          RegisteredWriter writer = writers.get(writers.numberOf(id).orElseThrow());
-          if (position < writer.end().orElse(Long.MAX_VALUE)) {
-            open.put(writer.number(), position);
-          }
-        });
+    positions.forEach((id, position) -> {
+      RegisteredWriter writer = writers.get(writers.numberOf(id).orElseThrow());
+      if (position < writer.end().orElse(Long.MAX_VALUE)) {
+        open.put(writer.number(), position);
+      }
+    });
     return LogPositions.of(lastWriter + 1, open);
   }
 
@@ -65,20 +64,18 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
     CompletionStage<Map<UUID, Long>> firstEnds = readEnds(logs, living);
     return firstEnds
         .thenCompose(read -> logs.readWriters())
-        .thenCompose(
-            reread -> {
-              boolean isListReplaced = reread != writers; // New writers join the same object.
-              if (isListReplaced || reread.last() > lastWriter) {
-                return atPresent(storage, logs, reread);
-              }
-              CompletionStage<Map<UUID, Long>> secondEnds = readEnds(logs, living);
-              return firstEnds
-                  .thenCombine(
-                      secondEnds,
-                      (first, second) -> new MovingEnds(writers, lastWriter, first, second))
-                  .thenCompose(ends -> addDependencies(storage, ends))
-                  .thenCompose(moved -> finishOrRetry(storage, logs, moved));
-            });
+        .thenCompose(reread -> {
+          boolean isListReplaced = reread != writers; // New writers join the same object.
+          if (isListReplaced || reread.last() > lastWriter) {
+            return atPresent(storage, logs, reread);
+          }
+          CompletionStage<Map<UUID, Long>> secondEnds = readEnds(logs, living);
+          return firstEnds
+              .thenCombine(
+                  secondEnds, (first, second) -> new MovingEnds(writers, lastWriter, first, second))
+              .thenCompose(ends -> addDependencies(storage, ends))
+              .thenCompose(moved -> finishOrRetry(storage, logs, moved));
+        });
   }
 
   /** Before a retry, {@link LogCache#find} makes sure that the list has the missed writer. */
@@ -93,12 +90,11 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
   private static CompletionStage<Map<UUID, Long>> readEnds(
       LogCache logs, List<RegisteredWriter> writers) {
     return Stages.resultsByItem(writers, logs::readEnd)
-        .thenApply(
-            byWriter -> {
-              Map<UUID, Long> ends = new HashMap<>();
-              byWriter.forEach((writer, end) -> ends.put(writer.id(), end));
-              return ends;
-            });
+        .thenApply(byWriter -> {
+          Map<UUID, Long> ends = new HashMap<>();
+          byWriter.forEach((writer, end) -> ends.put(writer.id(), end));
+          return ends;
+        });
   }
 
   /** Rows of one log, {@code to} excluded, whose dependencies are not known yet. */
@@ -126,13 +122,12 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
       this.writers = writers;
       this.lastWriter = lastWriter;
       ends = new HashMap<>(second);
-      second.forEach(
-          (writer, end) -> {
-            long before = first.getOrDefault(writer, LogRow.FIRST_POSITION);
-            if (before < end) {
-              unread.add(new Unread(writer, before, end));
-            }
-          });
+      second.forEach((writer, end) -> {
+        long before = first.getOrDefault(writer, LogRow.FIRST_POSITION);
+        if (before < end) {
+          unread.add(new Unread(writer, before, end));
+        }
+      });
     }
 
     /** Covers one dependency ({@link LogRow#after}): the writer's rows before the position. */
@@ -158,20 +153,18 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
     }
     return storage
         .readLog(next.writer(), next.from())
-        .thenCompose(
-            rows -> {
-              if (rows.isEmpty()) {
-                return passMissing(storage, ends, next);
-              }
-              List<LogRow> wanted =
-                  rows.stream().filter(row -> row.position() < next.to()).toList();
-              wanted.forEach(row -> row.after().forEach(ends::include));
-              long reached = next.from() + wanted.size();
-              if (reached < next.to()) {
-                ends.unread.add(new Unread(next.writer(), reached, next.to()));
-              }
-              return addDependencies(storage, ends);
-            });
+        .thenCompose(rows -> {
+          if (rows.isEmpty()) {
+            return passMissing(storage, ends, next);
+          }
+          List<LogRow> wanted = rows.stream().filter(row -> row.position() < next.to()).toList();
+          wanted.forEach(row -> row.after().forEach(ends::include));
+          long reached = next.from() + wanted.size();
+          if (reached < next.to()) {
+            ends.unread.add(new Unread(next.writer(), reached, next.to()));
+          }
+          return addDependencies(storage, ends);
+        });
   }
 
   /** Rows that were deleted meanwhile cause a retry. Those that a damaged log lacks are passed. */
@@ -179,12 +172,11 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
       LogReads storage, MovingEnds ends, Unread missing) {
     return storage
         .readLogBegin(missing.writer())
-        .thenCompose(
-            begin -> {
-              if (missing.from() < begin.position()) {
-                ends.retryBecauseOf = missing.writer();
-              }
-              return addDependencies(storage, ends);
-            });
+        .thenCompose(begin -> {
+          if (missing.from() < begin.position()) {
+            ends.retryBecauseOf = missing.writer();
+          }
+          return addDependencies(storage, ends);
+        });
   }
 }

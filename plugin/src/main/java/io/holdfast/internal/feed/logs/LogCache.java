@@ -200,19 +200,18 @@ public final class LogCache {
   public CompletionStage<KnownWriters> find(UUID writer) {
     return readWriters()
         .thenCompose(known -> new EarlierWriters(storage, known).find(writer))
-        .thenCompose(
-            known -> {
-              if (known.numberOf(writer).isPresent()) {
-                return completedFuture(known);
-              }
-              LOG.warn(
-                  "Writer {} has logged, but its entry in the table 'writers' is gone; it is made"
-                      + " again, with a number of its own",
-                  writer);
-              return new WriterList(storage)
-                  .register(writer, clocks.wall().instant())
-                  .thenCompose(number -> readWriters());
-            });
+        .thenCompose(known -> {
+          if (known.numberOf(writer).isPresent()) {
+            return completedFuture(known);
+          }
+          LOG.warn(
+              "Writer {} has logged, but its entry in the table 'writers' is gone; it is made"
+                  + " again, with a number of its own",
+              writer);
+          return new WriterList(storage)
+              .register(writer, clocks.wall().instant())
+              .thenCompose(number -> readWriters());
+        });
   }
 
   /** The cached rows from a position on: an empty list at the log's end; absent if not cached. */
@@ -252,12 +251,11 @@ public final class LogCache {
   public CompletionStage<LogRow> readRow(UUID writer, long position) {
     return storage
         .readLog(writer, position)
-        .thenCompose(
-            rows ->
-                rows.isEmpty()
-                    ? requireNotDeleted(writer, position)
-                        .<LogRow>thenCompose(kept -> failedFuture(rowLost(writer, position)))
-                    : completedFuture(rows.get(0)));
+        .thenCompose(rows ->
+            rows.isEmpty()
+                ? requireNotDeleted(writer, position)
+                    .<LogRow>thenCompose(kept -> failedFuture(rowLost(writer, position)))
+                : completedFuture(rows.get(0)));
   }
 
   private CompletionStage<Void> requireNotDeleted(UUID writer, long position) {
@@ -276,19 +274,17 @@ public final class LogCache {
   /** Reads with a request of its own, which no other read of the tail joins. */
   private CompletionStage<List<LogRow>> readAlone(UUID writer, long from) {
     return readPage(writer, from)
-        .thenCompose(
-            page ->
-                page.rows().isEmpty()
-                    ? requireNotDeleted(writer, from).thenApply(kept -> page)
-                    : completedFuture(page))
-        .thenApply(
-            page -> {
-              if (replaceTailIfLater(writer, from, page)) {
-                listeners.wake();
-              }
-              followNotifications(writer);
-              return page.rows();
-            });
+        .thenCompose(page ->
+            page.rows().isEmpty()
+                ? requireNotDeleted(writer, from).thenApply(kept -> page)
+                : completedFuture(page))
+        .thenApply(page -> {
+          if (replaceTailIfLater(writer, from, page)) {
+            listeners.wake();
+          }
+          followNotifications(writer);
+          return page.rows();
+        });
   }
 
   /**
@@ -309,17 +305,16 @@ public final class LogCache {
     return shared
         // A shared read may have begun before this reader's lanes were wanted.
         .thenCompose(rows -> lanes.areIn(rows) ? completedFuture(rows) : readAlone(writer, from))
-        .thenCompose(
-            rows -> {
-              if (rows.isEmpty() && isKnownStored) {
-                return readRow(writer, from).thenApply(List::of);
-              } else if (rows.isEmpty() && isRowCached) {
-                // The cached row lacks some lanes, and is not at quorum yet. Pause to avoid a busy
-                // loop.
-                return clocks.pause(settings.pollInterval()).thenApply(passed -> rows);
-              }
-              return completedFuture(rows);
-            });
+        .thenCompose(rows -> {
+          if (rows.isEmpty() && isKnownStored) {
+            return readRow(writer, from).thenApply(List::of);
+          } else if (rows.isEmpty() && isRowCached) {
+            // The cached row lacks some lanes, and is not at quorum yet. Pause to avoid a busy
+            // loop.
+            return clocks.pause(settings.pollInterval()).thenApply(passed -> rows);
+          }
+          return completedFuture(rows);
+        });
   }
 
   /** If a read has met a gap in a log, the position below which all rows were stored; else 0. */
@@ -331,30 +326,28 @@ public final class LogCache {
   private CompletionStage<LogPage> readPage(UUID writer, long from) {
     return pages
         .read(writer, from, lanes())
-        .thenApply(
-            page -> {
-              long pageEnd = from + page.rows().size();
-              boolean showsNewGap = page.storedTo() > Math.max(pageEnd, storedTo(writer));
-              if (showsNewGap) {
-                storedToByLog.merge(writer, page.storedTo(), Math::max);
-                listeners.wake();
-              }
-              return page;
-            });
+        .thenApply(page -> {
+          long pageEnd = from + page.rows().size();
+          boolean showsNewGap = page.storedTo() > Math.max(pageEnd, storedTo(writer));
+          if (showsNewGap) {
+            storedToByLog.merge(writer, page.storedTo(), Math::max);
+            listeners.wake();
+          }
+          return page;
+        });
   }
 
   private CompletionStage<List<LogRow>> extendTail(
       UUID writer, long from, CompletableFuture<List<LogRow>> result) {
     readPage(writer, from)
-        .whenComplete(
-            (page, failure) -> {
-              if (endTailRead(writer, from, failure == null ? page : null)) {
-                // One reader alone may have asked for these rows. Later reads begin after them, so
-                // the other readers would not learn of them.
-                listeners.wake();
-              }
-              Stages.complete(result, failure == null ? page.rows() : null, failure);
-            });
+        .whenComplete((page, failure) -> {
+          if (endTailRead(writer, from, failure == null ? page : null)) {
+            // One reader alone may have asked for these rows. Later reads begin after them, so
+            // the other readers would not learn of them.
+            listeners.wake();
+          }
+          Stages.complete(result, failure == null ? page.rows() : null, failure);
+        });
     return result;
   }
 
@@ -488,18 +481,17 @@ public final class LogCache {
   CompletionStage<Void> forgetDeleted(UUID writer) {
     return storage
         .readLogBegin(writer)
-        .thenAccept(
-            begin -> {
-              boolean isForgotten;
-              synchronized (this) {
-                CachedLogTail tail = tails.get(writer);
-                isForgotten =
-                    tail != null && tail.end() < begin.position() && tails.remove(writer, tail);
-              }
-              if (isForgotten) {
-                listeners.wake();
-              }
-            });
+        .thenAccept(begin -> {
+          boolean isForgotten;
+          synchronized (this) {
+            CachedLogTail tail = tails.get(writer);
+            isForgotten =
+                tail != null && tail.end() < begin.position() && tails.remove(writer, tail);
+          }
+          if (isForgotten) {
+            listeners.wake();
+          }
+        });
   }
 
   /** The position of the next row of a log; empty if no reader waits for it. */

@@ -77,13 +77,12 @@ final class LogPolls {
     logs.readWriters()
         .exceptionally(failure -> logs.writers())
         .thenCompose(listed -> readLogs(isFull))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.debug("Could not read the ends of the logs; it is tried again", failure);
-              }
-              pollLater();
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            LOG.debug("Could not read the ends of the logs; it is tried again", failure);
+          }
+          pollLater();
+        });
   }
 
   private boolean needsEachPoll(RegisteredWriter writer) {

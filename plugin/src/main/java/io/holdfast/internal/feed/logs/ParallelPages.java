@@ -65,20 +65,17 @@ final class ParallelPages {
       int rowsBefore = i * PAGE_ROWS;
       CompletionStage<LogPage> further = query.read(writer, from + rowsBefore, lanes);
       joined =
-          joined.thenCompose(
-              first ->
-                  first.rows().size() == rowsBefore
-                      ? further.handle(
-                          (next, failure) -> failure == null ? join(first, next) : first)
-                      : completedFuture(first));
+          joined.thenCompose(first ->
+              first.rows().size() == rowsBefore
+                  ? further.handle((next, failure) -> failure == null ? join(first, next) : first)
+                  : completedFuture(first));
     }
-    return joined.thenApply(
-        page -> {
-          if (page.rows().size() == pages * PAGE_ROWS && bytes(page) <= pages * SMALL_PAGE_BYTES) {
-            runs.put(new Place(writer, from + page.rows().size()), run + pages);
-          }
-          return page;
-        });
+    return joined.thenApply(page -> {
+      if (page.rows().size() == pages * PAGE_ROWS && bytes(page) <= pages * SMALL_PAGE_BYTES) {
+        runs.put(new Place(writer, from + page.rows().size()), run + pages);
+      }
+      return page;
+    });
   }
 
   private static LogPage join(LogPage first, LogPage next) {

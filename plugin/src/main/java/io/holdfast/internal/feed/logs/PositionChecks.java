@@ -52,21 +52,20 @@ final class PositionChecks {
     KnownWriters writers = logs.writers(); // Cached; its last number is 0 before the first read.
     boolean knowsEnough = writers.last() > 0 && lastNamedWriter <= writers.last();
     return (knowsEnough ? completedFuture(writers) : logs.readWriters())
-        .thenCompose(
-            known -> {
-              if (lastNamedWriter > known.last()) {
-                String problem =
-                    String.format(
-                        Locale.ROOT,
-                        "names %,d writers, but this feed has had only %,d",
-                        lastNamedWriter,
-                        known.last());
-                throw new ForeignOffsetException(FeedPosition.of(positions), problem);
-              }
-              return addNeededWriters(known, positions)
-                  .thenCompose(added -> requireLastUsedRows(known, positions))
-                  .thenApply(checked -> known);
-            });
+        .thenCompose(known -> {
+          if (lastNamedWriter > known.last()) {
+            String problem =
+                String.format(
+                    Locale.ROOT,
+                    "names %,d writers, but this feed has had only %,d",
+                    lastNamedWriter,
+                    known.last());
+            throw new ForeignOffsetException(FeedPosition.of(positions), problem);
+          }
+          return addNeededWriters(known, positions)
+              .thenCompose(added -> requireLastUsedRows(known, positions))
+              .thenApply(checked -> known);
+        });
   }
 
   /**
@@ -98,11 +97,10 @@ final class PositionChecks {
       checked =
           checked
               .thenCombine(isThere, (before, found) -> found)
-              .thenCompose(
-                  found ->
-                      found
-                          ? completedFuture(null)
-                          : requireDeleted(positions, log.getKey(), writer, last));
+              .thenCompose(found ->
+                  found
+                      ? completedFuture(null)
+                      : requireDeleted(positions, log.getKey(), writer, last));
     }
     return checked;
   }
@@ -113,18 +111,17 @@ final class PositionChecks {
     long next = last + 1;
     return storage
         .readLogBegin(writer)
-        .thenAccept(
-            begin -> {
-              if (next > begin.position()) { // Retention has not come as far as the missing row.
-                String problem =
-                    String.format(
-                        Locale.ROOT,
-                        "goes on after row %,d of writer %d, but this feed has no such row",
-                        last,
-                        number);
-                throw new ForeignOffsetException(FeedPosition.of(positions), problem);
-              }
-            });
+        .thenAccept(begin -> {
+          if (next > begin.position()) { // Retention has not come as far as the missing row.
+            String problem =
+                String.format(
+                    Locale.ROOT,
+                    "goes on after row %,d of writer %d, but this feed has no such row",
+                    last,
+                    number);
+            throw new ForeignOffsetException(FeedPosition.of(positions), problem);
+          }
+        });
   }
 
   /**

@@ -390,11 +390,10 @@ public final class FeedPosition extends FeedOffset {
   public Optional<LogPositions> logPositions() {
     return Optional.ofNullable(logPositions)
         // A partly delivered event is read again; usedParts says which parts the reader leaves out.
-        .map(
-            positions ->
-                usedEventParts == 0
-                    ? positions
-                    : positions.beforeEvent().withLastMatch(positions.isLastMatch()));
+        .map(positions ->
+            usedEventParts == 0
+                ? positions
+                : positions.beforeEvent().withLastMatch(positions.isLastMatch()));
   }
 
   @Override

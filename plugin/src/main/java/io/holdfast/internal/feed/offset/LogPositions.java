@@ -78,10 +78,8 @@ public record LogPositions(
     return Stream.of(
             positions.keySet().stream().mapToLong(Long::longValue),
             unread.ranges().entrySet().stream()
-                .flatMapToLong(
-                    range ->
-                        LongStream.rangeClosed(
-                            range.getKey(), Math.min(lastWriter, range.getValue()))),
+                .flatMapToLong(range ->
+                    LongStream.rangeClosed(range.getKey(), Math.min(lastWriter, range.getValue()))),
             LongStream.rangeClosed(nextWriter, lastWriter))
         .flatMapToLong(numbers -> numbers)
         .filter(number -> number <= lastWriter)

@@ -47,16 +47,15 @@ public record SliceOffsets(List<Range> ranges) {
   public static FeedPosition merge(Map<SliceRange, ? extends Offset> offsets) {
     List<Range> ranges = new ArrayList<>();
     requireNonNull(offsets, "offsets")
-        .forEach(
-            (slices, offset) -> {
-              FeedPosition position = FeedPosition.of(FeedPosition.convert(offset));
-              requireValidSlices(slices.min(), slices.max());
-              ranges.addAll(
-                  position
-                      .merged()
-                      .map(merged -> merged.clipped(slices))
-                      .orElse(List.of(new Range(slices.min(), slices.max(), position))));
-            });
+        .forEach((slices, offset) -> {
+          FeedPosition position = FeedPosition.of(FeedPosition.convert(offset));
+          requireValidSlices(slices.min(), slices.max());
+          ranges.addAll(
+              position
+                  .merged()
+                  .map(merged -> merged.clipped(slices))
+                  .orElse(List.of(new Range(slices.min(), slices.max(), position))));
+        });
     ranges.sort(Comparator.comparingInt(Range::min));
     return joined(ranges);
   }

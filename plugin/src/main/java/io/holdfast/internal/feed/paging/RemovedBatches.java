@@ -64,13 +64,10 @@ public final class RemovedBatches {
             entry ->
                 (present.contains(entry) ? completedFuture(false) : streams.isRemoved(entry))
                     .thenApply(isRemoved -> (isRemoved ? removed : found).add(entry)))
-        .thenApply(
-            read -> {
-              emptied = streams;
-              present = found;
-              return batches.stream()
-                  .filter(one -> !removed.contains(one.selected().entry()))
-                  .toList();
-            });
+        .thenApply(read -> {
+          emptied = streams;
+          present = found;
+          return batches.stream().filter(one -> !removed.contains(one.selected().entry())).toList();
+        });
   }
 }

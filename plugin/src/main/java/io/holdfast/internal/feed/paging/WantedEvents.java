@@ -168,15 +168,14 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     Lanes lanes = Lanes.ofSlices(filter.sliceRange().min(), filter.sliceRange().max());
     return copyReads
         .read(batches, lanes, readerBegan)
-        .thenCompose(
-            copied -> {
-              PagePlan plan = new PagePlan(batches, copied.batches());
-              long held = PageSize.held(copied.events(), copied.bytes());
-              Need uncopied = streamReads.need(plan.ranges(), estimate.largestRow());
-              return reservation.resize(new Need(held + uncopied.least(), held + uncopied.most()))
-                  ? readStreams(batches, plan, reservation, held)
-                  : completedFuture(retryFromStreams(batches, reservation));
-            });
+        .thenCompose(copied -> {
+          PagePlan plan = new PagePlan(batches, copied.batches());
+          long held = PageSize.held(copied.events(), copied.bytes());
+          Need uncopied = streamReads.need(plan.ranges(), estimate.largestRow());
+          return reservation.resize(new Need(held + uncopied.least(), held + uncopied.most()))
+              ? readStreams(batches, plan, reservation, held)
+              : completedFuture(retryFromStreams(batches, reservation));
+        });
   }
 
   /** Reads the batches without copies from their streams, within the remaining reserved memory. */
@@ -184,17 +183,16 @@ public final class WantedEvents implements PageCursor<FeedRow> {
       List<WantedBatch> batches, PagePlan plan, Reservation reservation, long heldByCopies) {
     return streamReads
         .read(plan.ranges(), reservation.bytes() - heldByCopies, readerBegan)
-        .thenApply(
-            found -> {
-              PagePlan.Page page = plan.page(found.parts(), filter);
-              estimate = estimate.after(batches, page, found);
-              if (!reservation.resize(heldByCopies + found.heldBytes())) {
-                return retryFromStreams(batches, reservation);
-              }
-              putBack(page.rest());
-              onDeleted.accept(page.deleted());
-              return page.events();
-            });
+        .thenApply(found -> {
+          PagePlan.Page page = plan.page(found.parts(), filter);
+          estimate = estimate.after(batches, page, found);
+          if (!reservation.resize(heldByCopies + found.heldBytes())) {
+            return retryFromStreams(batches, reservation);
+          }
+          putBack(page.rest());
+          onDeleted.accept(page.deleted());
+          return page.events();
+        });
   }
 
   /**

@@ -46,10 +46,8 @@ record LogRanges(CassandraStorage storage, Tables tables, SearchQuery query) {
         .thenAccept(this::requireFeed)
         .thenCompose(covered -> tables.writers().readAll())
         .thenApply(writers -> writers.stream().filter(this::mayHaveEvents).toList())
-        .thenCompose(
-            writers ->
-                Stages.atATime(
-                    PARALLELISM, writers, writer -> rangeOf(writer).thenAccept(ranges::add)))
+        .thenCompose(writers ->
+            Stages.atATime(PARALLELISM, writers, writer -> rangeOf(writer).thenAccept(ranges::add)))
         .thenApply(done -> List.copyOf(ranges));
   }
 
@@ -78,22 +76,17 @@ record LogRanges(CassandraStorage storage, Tables tables, SearchQuery query) {
     UUID id = writer.entry().id();
     return storage
         .readLogBegin(id)
-        .thenCompose(
-            begin -> {
-              if (!begin.loggedAt().isBefore(firstIssue(writer))
-                  && begin.position() > LogRow.FIRST_POSITION) {
-                throw new ScanReason.Found(ScanReason.EXPIRED);
-              }
-              // A closed log may have rows after its recorded end, and a damaged one may lack some.
-              return storage
-                  .readLogEnd(id)
-                  .thenCompose(
-                      end ->
-                          rangeIn(
-                              writer,
-                              begin.position(),
-                              Math.max(end, writer.entry().end().orElse(0))));
-            });
+        .thenCompose(begin -> {
+          if (!begin.loggedAt().isBefore(firstIssue(writer))
+              && begin.position() > LogRow.FIRST_POSITION) {
+            throw new ScanReason.Found(ScanReason.EXPIRED);
+          }
+          // A closed log may have rows after its recorded end, and a damaged one may lack some.
+          return storage
+              .readLogEnd(id)
+              .thenCompose(end ->
+                  rangeIn(writer, begin.position(), Math.max(end, writer.entry().end().orElse(0))));
+        });
   }
 
   private CompletionStage<LogRange> rangeIn(WriterRow writer, long begin, long logEnd) {
@@ -121,18 +114,14 @@ record LogRanges(CassandraStorage storage, Tables tables, SearchQuery query) {
     return low >= high
         ? completedFuture(low)
         : row(id, middle)
-            .thenCompose(
-                row ->
-                    test.test(row)
-                        ? first(id, low, middle, test)
-                        : first(id, middle + 1, high, test));
+            .thenCompose(row ->
+                test.test(row) ? first(id, low, middle, test) : first(id, middle + 1, high, test));
   }
 
   private CompletionStage<LogRow> row(UUID id, long position) {
     return storage
         .readLog(id, position, 1)
-        .thenApply(
-            rows ->
-                rows.stream().findFirst().orElseThrow(() -> new ScanReason.Found(ScanReason.LOST)));
+        .thenApply(rows ->
+            rows.stream().findFirst().orElseThrow(() -> new ScanReason.Found(ScanReason.LOST)));
   }
 }

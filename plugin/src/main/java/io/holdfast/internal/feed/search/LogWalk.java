@@ -67,10 +67,8 @@ final class LogWalk {
     } else if (rest.entry() < adoptions.size() && !adopted.containsKey(rest.entry())) {
       return Optional.of(
           Stages.results(adoptions.get(rest.entry()), this::readAdopted)
-              .thenAccept(
-                  found ->
-                      adopted.put(
-                          rest.entry(), found.stream().flatMap(Optional::stream).findFirst())));
+              .thenAccept(found ->
+                  adopted.put(rest.entry(), found.stream().flatMap(Optional::stream).findFirst())));
     }
     return Optional.empty();
   }
@@ -83,12 +81,11 @@ final class LogWalk {
     long from = rows.isEmpty() ? Math.max(rest.first(), rest.position() - 1) : rows.lastKey() + 1;
     return storage
         .readLog(id, from)
-        .thenAccept(
-            page -> {
-              hasLastRow = page.isEmpty();
-              page.forEach(row -> rows.put(row.position(), row));
-              moveTo(rest.position(), rest.entry());
-            });
+        .thenAccept(page -> {
+          hasLastRow = page.isEmpty();
+          page.forEach(row -> rows.put(row.position(), row));
+          moveTo(rest.position(), rest.entry());
+        });
   }
 
   private void keepAdoptions(List<BatchPointer> pointers) {
@@ -104,17 +101,15 @@ final class LogWalk {
   private CompletionStage<Optional<LogEntry>> readAdopted(BatchPointer pointer) {
     return storage
         .readLog(pointer.log(), pointer.position(), 1)
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? LogQueries.of(storage).readKeptRow(pointer.log(), pointer.position())
-                    : completedFuture(found.stream().findFirst()))
-        .thenApply(
-            row ->
-                row.stream()
-                    .flatMap(one -> one.adopted().stream())
-                    .filter(batch -> BatchPointer.keyOf(batch) == pointer.batch())
-                    .findFirst());
+        .thenCompose(found ->
+            found.isEmpty()
+                ? LogQueries.of(storage).readKeptRow(pointer.log(), pointer.position())
+                : completedFuture(found.stream().findFirst()))
+        .thenApply(row ->
+            row.stream()
+                .flatMap(one -> one.adopted().stream())
+                .filter(batch -> BatchPointer.keyOf(batch) == pointer.batch())
+                .findFirst());
   }
 
   private Optional<LogRow> decidingRow() {
@@ -149,9 +144,8 @@ final class LogWalk {
 
   private Kind outcome() {
     return decidingRow()
-            .filter(
-                later ->
-                    !later.voided().getOrDefault(rest.position(), Set.of()).contains(rest.entry()))
+            .filter(later ->
+                !later.voided().getOrDefault(rest.position(), Set.of()).contains(rest.entry()))
             .isPresent()
         ? Kind.ACKNOWLEDGED
         : Kind.UNCERTAIN;

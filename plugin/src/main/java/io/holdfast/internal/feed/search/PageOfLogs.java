@@ -62,12 +62,11 @@ final class PageOfLogs {
     begin.ranges().forEach(range -> walks.add(new LogWalk(storage, range)));
     return select(system.dispatcher())
         .thenCompose(selected -> readCopies())
-        .thenCompose(
-            copies ->
-                Source.from(wanted)
-                    .mapAsync(PARALLELISM, sighting -> fetch(sighting, copies))
-                    .takeWhile(this::add)
-                    .run(system))
+        .thenCompose(copies ->
+            Source.from(wanted)
+                .mapAsync(PARALLELISM, sighting -> fetch(sighting, copies))
+                .takeWhile(this::add)
+                .run(system))
         .thenApplyAsync(done -> page(begin), system.dispatcher());
   }
 
@@ -124,15 +123,14 @@ final class PageOfLogs {
             .map(copy -> CopyFormat.decode(copy, batch));
     return sighting
         .counts(storage)
-        .thenCompose(
-            counts -> {
-              if (!counts) {
-                return completedFuture(List.of());
-              }
-              return copied.isPresent()
-                  ? completedFuture(copied.get())
-                  : new StreamRows(storage).read(batch);
-            });
+        .thenCompose(counts -> {
+          if (!counts) {
+            return completedFuture(List.of());
+          }
+          return copied.isPresent()
+              ? completedFuture(copied.get())
+              : new StreamRows(storage).read(batch);
+        });
   }
 
   private boolean add(List<EventRow> batch) {

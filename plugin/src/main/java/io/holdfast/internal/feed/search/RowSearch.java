@@ -22,11 +22,10 @@ import org.apache.pekko.actor.ActorSystem;
 public record RowSearch(ActorSystem system, CassandraStorage storage) {
   /** Fails with an {@link IllegalArgumentException} if the cursor cannot be used. */
   public CompletionStage<SearchPage<EventRow>> read(SearchQuery query) {
-    return storage.with(
-        tables ->
-            query.cursor() == null
-                ? begin(tables, query)
-                : read(tables, query, SearchCursor.decode(tables.storeId(), query)));
+    return storage.with(tables ->
+        query.cursor() == null
+            ? begin(tables, query)
+            : read(tables, query, SearchCursor.decode(tables.storeId(), query)));
   }
 
   private CompletionStage<SearchPage<EventRow>> begin(Tables tables, SearchQuery query) {
@@ -38,11 +37,10 @@ public record RowSearch(ActorSystem system, CassandraStorage storage) {
     return new LogRanges(storage, tables, query)
         .find()
         .thenCompose(ranges -> read(tables, query, new InLogs(InLogs.rowsLeft(ranges), ranges)))
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof ScanReason.Found found
-                    ? scan.apply(found.reason)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof ScanReason.Found found
+                ? scan.apply(found.reason)
+                : failedFuture(failure));
   }
 
   private CompletionStage<SearchPage<EventRow>> read(

@@ -34,20 +34,18 @@ record Sighting(LogEntry batch, LogRange place, Kind kind) {
     return kind == Kind.ACKNOWLEDGED
         ? completedFuture(true)
         : readSettled(storage)
-            .thenCompose(
-                stored ->
-                    stored.isPresent() ? isPlaceOf(stored.get(), storage) : completedFuture(false));
+            .thenCompose(stored ->
+                stored.isPresent() ? isPlaceOf(stored.get(), storage) : completedFuture(false));
   }
 
   private CompletionStage<Optional<StoredBatch>> readSettled(CassandraStorage storage) {
     long last = batch.lastSequenceNr();
     return new StreamRows(storage)
         .settled(batch.persistenceId(), last)
-        .thenCompose(
-            stream ->
-                stream.sequenceNr() < last || stream.deletedTo() >= last
-                    ? completedFuture(Optional.<StoredBatch>empty())
-                    : storage.readBatch(batch.persistenceId(), last))
+        .thenCompose(stream ->
+            stream.sequenceNr() < last || stream.deletedTo() >= last
+                ? completedFuture(Optional.<StoredBatch>empty())
+                : storage.readBatch(batch.persistenceId(), last))
         .thenApply(stored -> stored.filter(one -> one.entry().isSame(batch)));
   }
 

@@ -32,17 +32,16 @@ record StreamRows(CassandraStorage storage) {
     Predicate<SettledStream> isKnown = stream -> stream.complete() || stream.sequenceNr() >= to;
     return new Polling(clocks, Backoff.ofMillis(100, 1_000), SETTLE_TIMEOUT, Runnable::run)
         .until(clocks.now(), () -> new SettledReads(storage).readBeforeLogs(id), isKnown)
-        .thenApply(
-            stream -> {
-              if (isKnown.test(stream)) {
-                return stream;
-              }
-              stream.requireNoSuspectedLoss();
-              throw new StorageException(
-                  "a node is taking '%s' over, or died while it did; try again, and if that does not help, read the stream in the service once"
-                      .formatted(id),
-                  StorageException.Effect.NONE);
-            });
+        .thenApply(stream -> {
+          if (isKnown.test(stream)) {
+            return stream;
+          }
+          stream.requireNoSuspectedLoss();
+          throw new StorageException(
+              "a node is taking '%s' over, or died while it did; try again, and if that does not help, read the stream in the service once"
+                  .formatted(id),
+              StorageException.Effect.NONE);
+        });
   }
 
   /** Passes pages of settled events to a visitor. Completes with false if that returns false. */
@@ -61,11 +60,10 @@ record StreamRows(CassandraStorage storage) {
       ReadAhead<EventRow> pages, Predicate<List<EventRow>> visitor) {
     return pages
         .next()
-        .thenCompose(
-            page ->
-                page.isPresent() && visitor.test(page.get())
-                    ? visit(pages, visitor)
-                    : completedFuture(page.isEmpty()));
+        .thenCompose(page ->
+            page.isPresent() && visitor.test(page.get())
+                ? visit(pages, visitor)
+                : completedFuture(page.isEmpty()));
   }
 
   /** The events of a settled batch that are not deleted. */
@@ -78,10 +76,8 @@ record StreamRows(CassandraStorage storage) {
         };
     return storage
         .readOwnership(batch.persistenceId())
-        .thenApply(
-            row ->
-                Math.max(
-                    batch.firstSequenceNr(), row.map(StreamOwnership::deletedTo).orElse(0L) + 1))
+        .thenApply(row ->
+            Math.max(batch.firstSequenceNr(), row.map(StreamOwnership::deletedTo).orElse(0L) + 1))
         .thenCompose(from -> visit(batch.persistenceId(), from, batch.lastSequenceNr(), collect))
         .thenApply(done -> rows);
   }

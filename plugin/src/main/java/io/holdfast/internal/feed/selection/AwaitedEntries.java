@@ -84,18 +84,16 @@ public final class AwaitedEntries {
       LogCache logs, UUID writer, long position, SoughtKeys sought) {
     return logs.readRow(writer, position)
         .thenApply(Optional::of)
-        .exceptionallyCompose(
-            failure -> {
-              if (!(Stages.unwrap(failure) instanceof ExpiredOffsetException)) {
-                return failedFuture(failure);
-              }
-              return NeededRows.read(logs.queries(), writer, position, sought.exactly())
-                  .thenCompose(
-                      needed ->
-                          needed.next(position) > position
-                              ? completedFuture(Optional.<LogRow>empty())
-                              : failedFuture(failure));
-            });
+        .exceptionallyCompose(failure -> {
+          if (!(Stages.unwrap(failure) instanceof ExpiredOffsetException)) {
+            return failedFuture(failure);
+          }
+          return NeededRows.read(logs.queries(), writer, position, sought.exactly())
+              .thenCompose(needed ->
+                  needed.next(position) > position
+                      ? completedFuture(Optional.<LogRow>empty())
+                      : failedFuture(failure));
+        });
   }
 
   private static Awaited entryAt(EntryPlace place, UUID writer, LogRow row, LogPositions offset) {

@@ -97,22 +97,19 @@ public final class DecidedRows {
   private CompletionStage<Boolean> read(DecidedRow named, Predicate<LogEntry> theirFilter) {
     return logs.storage()
         .readLog(logOf(named), named.last().position(), 1)
-        .exceptionallyCompose(
-            failure ->
-                DamageException.in(failure).isPresent()
-                    ? completedFuture(List.of())
-                    : failedFuture(failure))
-        .thenApply(
-            found -> {
-              for (LogRow row : found) {
-                IntStream.range(0, row.entries().size())
-                    .filter(
-                        index ->
-                            named.includes(index) && theirFilter.test(row.entries().get(index)))
-                    .forEach(index -> add(named.last().writer(), row, index));
-              }
-              return !found.isEmpty();
-            });
+        .exceptionallyCompose(failure ->
+            DamageException.in(failure).isPresent()
+                ? completedFuture(List.of())
+                : failedFuture(failure))
+        .thenApply(found -> {
+          for (LogRow row : found) {
+            IntStream.range(0, row.entries().size())
+                .filter(
+                    index -> named.includes(index) && theirFilter.test(row.entries().get(index)))
+                .forEach(index -> add(named.last().writer(), row, index));
+          }
+          return !found.isEmpty();
+        });
   }
 
   /**
@@ -123,19 +120,18 @@ public final class DecidedRows {
     long position = named.last().position();
     return logs.queries()
         .readPointers(logOf(named), position, position + 1)
-        .thenAccept(
-            pointers -> {
-              for (BatchPointer pointer : pointers) {
-                if (pointer.kind() == BatchPointer.Kind.VOID
-                    && named.includes((int) pointer.position())) {
-                  Decided row = rowAt(named.last().writer(), position);
-                  row.isDeleted = true;
-                  row.selected.addAll(named.leftOut());
-                  row.batchKeys.put((int) pointer.position(), pointer.batch());
-                  batchKeys.add(pointer.batch());
-                }
-              }
-            });
+        .thenAccept(pointers -> {
+          for (BatchPointer pointer : pointers) {
+            if (pointer.kind() == BatchPointer.Kind.VOID
+                && named.includes((int) pointer.position())) {
+              Decided row = rowAt(named.last().writer(), position);
+              row.isDeleted = true;
+              row.selected.addAll(named.leftOut());
+              row.batchKeys.put((int) pointer.position(), pointer.batch());
+              batchKeys.add(pointer.batch());
+            }
+          }
+        });
   }
 
   private UUID logOf(DecidedRow named) {

@@ -52,13 +52,12 @@ public final class OffsetPruning {
     volatile boolean hasFailed;
 
     CompletionStage<?> ignoringStorage(CompletionStage<?> check) {
-      return check.exceptionallyCompose(
-          failure -> {
-            hasFailed = true;
-            return Stages.unwrap(failure) instanceof StorageException
-                ? completedFuture(null)
-                : failedFuture(failure);
-          });
+      return check.exceptionallyCompose(failure -> {
+        hasFailed = true;
+        return Stages.unwrap(failure) instanceof StorageException
+            ? completedFuture(null)
+            : failedFuture(failure);
+      });
     }
   }
 
@@ -147,12 +146,11 @@ public final class OffsetPruning {
     if (writer.isFinished() && positions.isFinished(row.writerNr)) {
       return passed
           .includesAdoptions(writer.id(), row.position, Set.copyOf(row.batchKeys.values()))
-          .thenAccept(
-              arePassed -> {
-                if (arePassed) {
-                  round.removals.add(() -> remove(row));
-                }
-              });
+          .thenAccept(arePassed -> {
+            if (arePassed) {
+              round.removals.add(() -> remove(row));
+            }
+          });
     } else if (row.isDeleted) {
       return completedFuture(null);
     }
@@ -165,12 +163,11 @@ public final class OffsetPruning {
     List<LogEntry> entries = List.copyOf(row.unproved.values());
     return prove
         .apply(entries.get(0))
-        .thenCompose(
-            isProved ->
-                isProved
-                    ? Stages.tryEach(
-                        entries.subList(1, entries.size()), prove.andThen(round::ignoringStorage))
-                    : completedFuture(null));
+        .thenCompose(isProved ->
+            isProved
+                ? Stages.tryEach(
+                    entries.subList(1, entries.size()), prove.andThen(round::ignoringStorage))
+                : completedFuture(null));
   }
 
   private void proved(Decided row, LogEntry entry) {

@@ -79,15 +79,14 @@ final class PassedBatches {
     return logs.queries()
         .readPointers(log, LogRow.FIRST_POSITION, position + 1)
         .thenApply(all -> all.stream().filter(one -> batchKeys.contains(one.batch())).toList())
-        .thenCompose(
-            own ->
-                Stages.results(
-                    own,
-                    pointer ->
-                        switch (pointer.kind()) {
-                          case ADOPTING -> isPast(pointer);
-                          case VOID -> hasPassedAny(adoptionsOf(pointer.batch(), own));
-                        }))
+        .thenCompose(own ->
+            Stages.results(
+                own,
+                pointer ->
+                    switch (pointer.kind()) {
+                      case ADOPTING -> isPast(pointer);
+                      case VOID -> hasPassedAny(adoptionsOf(pointer.batch(), own));
+                    }))
         .thenApply(arePassed -> !arePassed.contains(false));
   }
 
@@ -109,18 +108,15 @@ final class PassedBatches {
     return storage
         .readBatch(entry.persistenceId(), entry.lastSequenceNr())
         .thenApply(found -> found.filter(batch -> batch.entry().isSame(entry)))
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? completedFuture(ifGone)
-                    : pointersFor(found.get())
-                        .thenCompose(
-                            adoptions -> isInPassedRow(found.get(), adoptions, orOriginal)))
-        .exceptionallyCompose(
-            failure ->
-                DamageException.in(failure).isPresent()
-                    ? completedFuture(false)
-                    : failedFuture(failure));
+        .thenCompose(found ->
+            found.isEmpty()
+                ? completedFuture(ifGone)
+                : pointersFor(found.get())
+                    .thenCompose(adoptions -> isInPassedRow(found.get(), adoptions, orOriginal)))
+        .exceptionallyCompose(failure ->
+            DamageException.in(failure).isPresent()
+                ? completedFuture(false)
+                : failedFuture(failure));
   }
 
   private CompletionStage<List<BatchPointer>> pointersFor(StoredBatch batch) {
@@ -168,16 +164,14 @@ final class PassedBatches {
   /** Reads the row, because its writer or a repair may have stored an empty one in its place. */
   private CompletionStage<Boolean> isAdopted(BatchPointer pointer) {
     return rowAt(pointer.log(), pointer.position())
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? logs.queries().readKeptRow(pointer.log(), pointer.position())
-                    : completedFuture(Optional.of(found.get(0))))
-        .thenApply(
-            row ->
-                row.isPresent()
-                    && row.get().adopted().stream()
-                        .anyMatch(entry -> BatchPointer.keyOf(entry) == pointer.batch()));
+        .thenCompose(found ->
+            found.isEmpty()
+                ? logs.queries().readKeptRow(pointer.log(), pointer.position())
+                : completedFuture(Optional.of(found.get(0))))
+        .thenApply(row ->
+            row.isPresent()
+                && row.get().adopted().stream()
+                    .anyMatch(entry -> BatchPointer.keyOf(entry) == pointer.batch()));
   }
 
   private CompletionStage<Long> passedTo(UUID log) {

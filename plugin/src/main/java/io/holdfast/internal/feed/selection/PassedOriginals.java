@@ -57,24 +57,22 @@ final class PassedOriginals {
   /** Retention has given up the rows between the batch's log position and {@code start}. */
   private CompletionStage<Boolean> search(StoredBatch batch, long start, long passedTo) {
     return find(batch, start)
-        .thenCompose(
-            found -> {
-              if (found.isPresent() && found.get().isAcknowledged()) {
-                return completedFuture(wasDelivered(found.get(), passedTo));
-              }
-              boolean isEarlier = found.isEmpty() && start > batch.logPosition();
-              return storage
-                  .readLogBegin(batch.writer())
-                  .thenCompose(
-                      begin -> {
-                        if (begin.position() > start) {
-                          return search(batch, begin.position(), passedTo);
-                        }
-                        return isEarlier
-                            ? wasPassedAndDeleted(batch, start, passedTo)
-                            : completedFuture(false);
-                      });
-            });
+        .thenCompose(found -> {
+          if (found.isPresent() && found.get().isAcknowledged()) {
+            return completedFuture(wasDelivered(found.get(), passedTo));
+          }
+          boolean isEarlier = found.isEmpty() && start > batch.logPosition();
+          return storage
+              .readLogBegin(batch.writer())
+              .thenCompose(begin -> {
+                if (begin.position() > start) {
+                  return search(batch, begin.position(), passedTo);
+                }
+                return isEarlier
+                    ? wasPassedAndDeleted(batch, start, passedTo)
+                    : completedFuture(false);
+              });
+        });
   }
 
   /**
@@ -122,19 +120,16 @@ final class PassedOriginals {
     }
     UUID log = batch.writer();
     return NeededRows.read(logs.queries(), log, from, sought.exactly())
-        .thenCompose(
-            needed ->
-                needed.next(from) > from
-                    ? isAbsent(batch, needed.next(from), begin)
-                    : readRow(log, from)
-                        .thenCompose(
-                            row -> {
-                              boolean hasIt =
-                                  row.entries().stream().anyMatch(batch.entry()::isSame);
-                              return hasIt || row.deletableTo() > batch.logPosition()
-                                  ? completedFuture(!hasIt)
-                                  : isAbsent(batch, from + 1, begin);
-                            }));
+        .thenCompose(needed ->
+            needed.next(from) > from
+                ? isAbsent(batch, needed.next(from), begin)
+                : readRow(log, from)
+                    .thenCompose(row -> {
+                      boolean hasIt = row.entries().stream().anyMatch(batch.entry()::isSame);
+                      return hasIt || row.deletableTo() > batch.logPosition()
+                          ? completedFuture(!hasIt)
+                          : isAbsent(batch, from + 1, begin);
+                    }));
   }
 
   private CompletionStage<LogRow> readRow(UUID log, long position) {

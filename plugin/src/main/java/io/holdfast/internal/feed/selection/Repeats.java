@@ -88,27 +88,26 @@ public final class Repeats {
     Map<Integer, LogEntry> suspects = new TreeMap<>(); // These may need a lookup.
     Set<Integer> repeated = ConcurrentHashMap.newKeySet();
     PositionInRow resumed = selection.positions().positionInRow();
-    taken.forEach(
-        (entry, index) -> {
-          if (entry.isState() || !selection.filter().selects(entry)) {
-            return; // Not a batch of events but a durable state, or not for this reader.
-          }
-          if (adopts) {
-            adopted.add(BatchPointer.keyOf(entry));
-          }
-          if (resumed != null && index <= resumed.entry()) {
-            return; // The reader resumes in or after this batch. RowSelection skips what it has
-            // had.
-          }
-          if (!selection.filter().mayBeNew(entry)) {
-            return; // The filter remembers the batch from this run, and drops it without a read.
-          }
-          if (selection.decided().contains(entry)) {
-            repeated.add(index); // Delivered without an acknowledgement.
-          } else if (lacksPointers || adopted.contains(BatchPointer.keyOf(entry))) {
-            suspects.put(index, entry); // Adopted, or the pointers may yet say so.
-          }
-        });
+    taken.forEach((entry, index) -> {
+      if (entry.isState() || !selection.filter().selects(entry)) {
+        return; // Not a batch of events but a durable state, or not for this reader.
+      }
+      if (adopts) {
+        adopted.add(BatchPointer.keyOf(entry));
+      }
+      if (resumed != null && index <= resumed.entry()) {
+        return; // The reader resumes in or after this batch. RowSelection skips what it has
+        // had.
+      }
+      if (!selection.filter().mayBeNew(entry)) {
+        return; // The filter remembers the batch from this run, and drops it without a read.
+      }
+      if (selection.decided().contains(entry)) {
+        repeated.add(index); // Delivered without an acknowledgement.
+      } else if (lacksPointers || adopted.contains(BatchPointer.keyOf(entry))) {
+        suspects.put(index, entry); // Adopted, or the pointers may yet say so.
+      }
+    });
     if (suspects.isEmpty()) {
       return completedFuture(repeated);
     }
@@ -130,9 +129,8 @@ public final class Repeats {
     logsWithReadPointers.add(taken.writer());
     return logs.queries()
         .readPointers(taken.writer(), taken.row().deletableTo(), Long.MAX_VALUE)
-        .thenApply(
-            pointers ->
-                pointers.stream().filter(pointer -> pointer.kind() == BatchPointer.Kind.ADOPTING))
+        .thenApply(pointers ->
+            pointers.stream().filter(pointer -> pointer.kind() == BatchPointer.Kind.ADOPTING))
         .thenAccept(pointers -> pointers.forEach(pointer -> adopted.add(pointer.batch())));
   }
 

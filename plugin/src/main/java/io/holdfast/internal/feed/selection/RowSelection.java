@@ -150,21 +150,19 @@ public record RowSelection(
       Taken taken, long writerNr, boolean isDecided, List<Awaited> relogged) {
     Map<Integer, LogPositions> atEntries = new HashMap<>();
     PositionInRow resumed = positions.positionInRow();
-    taken.forEach(
-        (entry, index) -> {
-          relogged.stream()
-              .filter(
-                  one ->
-                      one.entry().persistenceId().equals(entry.persistenceId())
-                          && one.entry().lastSequenceNr() <= entry.lastSequenceNr())
-              .forEach(awaited::remove);
-          atEntries.put(index, positions.current());
-          if (isDecided
-              && (resumed == null || index >= resumed.entry())
-              && !isAwaited(writerNr, taken.row(), index)) {
-            decide(writerNr, taken.row(), index);
-          }
-        });
+    taken.forEach((entry, index) -> {
+      relogged.stream()
+          .filter(one ->
+              one.entry().persistenceId().equals(entry.persistenceId())
+                  && one.entry().lastSequenceNr() <= entry.lastSequenceNr())
+          .forEach(awaited::remove);
+      atEntries.put(index, positions.current());
+      if (isDecided
+          && (resumed == null || index >= resumed.entry())
+          && !isAwaited(writerNr, taken.row(), index)) {
+        decide(writerNr, taken.row(), index);
+      }
+    });
     return atEntries;
   }
 
@@ -176,17 +174,16 @@ public record RowSelection(
   private List<SelectedEntry> selectEntries(Taken taken, long writerNr) {
     PositionInRow resumed = positions.positionInRow();
     List<SelectedEntry> wanted = new ArrayList<>();
-    taken.forEach(
-        (entry, index) -> {
-          long from = entry.firstSequenceNr();
-          if (resumed != null && index <= resumed.entry()) {
-            // The reader resumes within this row: skip earlier entries, and the delivered events.
-            from = index < resumed.entry() ? Long.MAX_VALUE : resumed.sequenceNr() + 1;
-          }
-          if (!isAwaited(writerNr, taken.row(), index) && filter.wants(entry, from)) {
-            wanted.add(new SelectedEntry(entry, index, from));
-          }
-        });
+    taken.forEach((entry, index) -> {
+      long from = entry.firstSequenceNr();
+      if (resumed != null && index <= resumed.entry()) {
+        // The reader resumes within this row: skip earlier entries, and the delivered events.
+        from = index < resumed.entry() ? Long.MAX_VALUE : resumed.sequenceNr() + 1;
+      }
+      if (!isAwaited(writerNr, taken.row(), index) && filter.wants(entry, from)) {
+        wanted.add(new SelectedEntry(entry, index, from));
+      }
+    });
     return wanted;
   }
 

@@ -92,14 +92,13 @@ public final class LatestSearch {
     UUID id = writer.id();
     return storage
         .readLogBegin(id)
-        .thenCompose(
-            kept -> {
-              if (kept.position() > LogRow.FIRST_POSITION) {
-                raiseResultTo(kept.loggedAt().plusMillis(1)); // after the last deleted row
-              }
-              return searchEnd(writer, kept.position())
-                  .thenCompose(end -> searchBack(id, kept.position(), end, /* entries= */ 0));
-            });
+        .thenCompose(kept -> {
+          if (kept.position() > LogRow.FIRST_POSITION) {
+            raiseResultTo(kept.loggedAt().plusMillis(1)); // after the last deleted row
+          }
+          return searchEnd(writer, kept.position())
+              .thenCompose(end -> searchBack(id, kept.position(), end, /* entries= */ 0));
+        });
   }
 
   /** The position after the last row that was logged before the search's time. */
@@ -120,36 +119,34 @@ public final class LatestSearch {
     }
     long from = Math.max(logBegin, to - (entries == 0 ? FIRST_ROWS : FURTHER_ROWS));
     return read(writer, from, to, new ArrayList<>())
-        .thenCompose(
-            rows -> {
-              if (rows.isEmpty()) {
-                // Readers of the feed tell whether these rows are deleted or lost.
-                return completedFuture(null);
-              }
-              countAndRaiseResult(rows);
-              Instant oldest = rows.get(0).loggedAt();
-              int added = rows.stream().mapToInt(row -> Math.max(1, row.entries().size())).sum();
-              if (entries + added >= MAX_ENTRIES) {
-                raiseResultTo(oldest); // Older rows no longer matter, so the search ends.
-              }
-              return matters(oldest)
-                  ? searchBack(writer, logBegin, from, entries + added)
-                  : completedFuture(null);
-            });
+        .thenCompose(rows -> {
+          if (rows.isEmpty()) {
+            // Readers of the feed tell whether these rows are deleted or lost.
+            return completedFuture(null);
+          }
+          countAndRaiseResult(rows);
+          Instant oldest = rows.get(0).loggedAt();
+          int added = rows.stream().mapToInt(row -> Math.max(1, row.entries().size())).sum();
+          if (entries + added >= MAX_ENTRIES) {
+            raiseResultTo(oldest); // Older rows no longer matter, so the search ends.
+          }
+          return matters(oldest)
+              ? searchBack(writer, logBegin, from, entries + added)
+              : completedFuture(null);
+        });
   }
 
   /** Adds the rows of a range, {@code to} excluded. */
   private CompletionStage<List<LogRow>> read(UUID writer, long from, long to, List<LogRow> rows) {
     return storage
         .readLog(writer, from)
-        .thenCompose(
-            page -> {
-              page.stream().filter(row -> row.position() < to).forEach(rows::add);
-              long next = from + page.size();
-              return page.isEmpty() || next >= to
-                  ? completedFuture(rows)
-                  : read(writer, next, to, rows);
-            });
+        .thenCompose(page -> {
+          page.stream().filter(row -> row.position() < to).forEach(rows::add);
+          long next = from + page.size();
+          return page.isEmpty() || next >= to
+              ? completedFuture(rows)
+              : read(writer, next, to, rows);
+        });
   }
 
   private synchronized void countAndRaiseResult(List<LogRow> rows) {

@@ -60,13 +60,10 @@ public record MergedReads(
     List<Range> reached = new CopyOnWriteArrayList<>(begin);
     return catchUp(reached)
         .concatLazy(
-            Source.lazyCompletionStageSource(
-                () ->
-                    commonPlace(reached)
-                        .thenApply(
-                            place ->
-                                events.apply(
-                                    filter, new FeedRange(storeId, place, Optional.empty())))));
+            Source.lazyCompletionStageSource(() ->
+                commonPlace(reached)
+                    .thenApply(place ->
+                        events.apply(filter, new FeedRange(storeId, place, Optional.empty())))));
   }
 
   /** Keeps the offset of each range's last event in {@code reached}. */
@@ -84,21 +81,19 @@ public record MergedReads(
     FeedRange toCommon = new FeedRange(storeId, from, Optional.of(end));
     return events
         .apply(filter.slices(range.min(), range.max()), toCommon)
-        .map(
-            event -> {
-              reached.set(index, range.at(FeedPosition.of(event.offset())));
-              List<Range> places = new ArrayList<>(reached);
-              places
-                  .subList(0, index)
-                  .replaceAll(
-                      done ->
-                          done.at(
-                              FeedPosition.of(
-                                      afterEnd.withDecided(
-                                          done.offset().logPositions().orElseThrow().decided()))
-                                  .in(storeId)));
-              return withMergedOffset(event, new SliceOffsets(places));
-            });
+        .map(event -> {
+          reached.set(index, range.at(FeedPosition.of(event.offset())));
+          List<Range> places = new ArrayList<>(reached);
+          places
+              .subList(0, index)
+              .replaceAll(done ->
+                  done.at(
+                      FeedPosition.of(
+                              afterEnd.withDecided(
+                                  done.offset().logPositions().orElseThrow().decided()))
+                          .in(storeId)));
+          return withMergedOffset(event, new SliceOffsets(places));
+        });
   }
 
   /** An offset within a row does not say whether the entry of its own event was decided. */

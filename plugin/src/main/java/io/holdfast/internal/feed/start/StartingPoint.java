@@ -97,12 +97,11 @@ public record StartingPoint(
         IntStream.range(0, row.entries().size()).boxed().toList(),
         index ->
             mustAwait(writer, row, index, verdicts)
-                .thenAccept(
-                    isAwaited -> {
-                      if (isAwaited) {
-                        into.add(new EntryPlace(writerNumber, row.position(), index));
-                      }
-                    }));
+                .thenAccept(isAwaited -> {
+                  if (isAwaited) {
+                    into.add(new EntryPlace(writerNumber, row.position(), index));
+                  }
+                }));
   }
 
   /**
@@ -127,22 +126,19 @@ public record StartingPoint(
     }
     return storage
         .readBatch(entry.persistenceId(), entry.lastSequenceNr())
-        .thenCompose(
-            batch ->
-                batch.isPresent()
-                    ? completedFuture(Verdict.VALID)
-                    : verdicts.decide(writer, row, index))
-        .thenCompose(
-            verdict ->
-                verdict == Verdict.MISSING
-                    ? mustAwait(writer, row, index, verdicts)
-                    : completedFuture(!verdict.isFinal()))
+        .thenCompose(batch ->
+            batch.isPresent()
+                ? completedFuture(Verdict.VALID)
+                : verdicts.decide(writer, row, index))
+        .thenCompose(verdict ->
+            verdict == Verdict.MISSING
+                ? mustAwait(writer, row, index, verdicts)
+                : completedFuture(!verdict.isFinal()))
         // Damage stops only the readers of that stream.
-        .exceptionallyCompose(
-            failure ->
-                DamageException.in(failure).isPresent()
-                    ? completedFuture(false)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            DamageException.in(failure).isPresent()
+                ? completedFuture(false)
+                : failedFuture(failure));
   }
 
   /**
@@ -158,21 +154,20 @@ public record StartingPoint(
    */
   private CompletionStage<List<LogRow>> readOpen(UUID writer, long from, long end, long firstKept) {
     return readFrom(writer, from, new ArrayList<>())
-        .thenCompose(
-            rows -> {
-              if (rows.isEmpty() && from + 1 < end) {
-                return readOpen(writer, from + 1, end, from + 1); // retention has deleted the row
-              }
-              long firstOpen =
-                  Math.max(firstKept, rows.stream().mapToLong(LogRow::settledTo).max().orElse(end));
-              return firstOpen < from
-                  ? readOpen(writer, firstOpen, end, firstKept)
-                  : completedFuture(
-                      rows.stream()
-                          .filter(row -> row.position() >= firstOpen && row.position() < end)
-                          .filter(row -> !row.entries().isEmpty())
-                          .toList());
-            });
+        .thenCompose(rows -> {
+          if (rows.isEmpty() && from + 1 < end) {
+            return readOpen(writer, from + 1, end, from + 1); // retention has deleted the row
+          }
+          long firstOpen =
+              Math.max(firstKept, rows.stream().mapToLong(LogRow::settledTo).max().orElse(end));
+          return firstOpen < from
+              ? readOpen(writer, firstOpen, end, firstKept)
+              : completedFuture(
+                  rows.stream()
+                      .filter(row -> row.position() >= firstOpen && row.position() < end)
+                      .filter(row -> !row.entries().isEmpty())
+                      .toList());
+        });
   }
 
   private boolean isOld(LogRow row) {
@@ -183,12 +178,11 @@ public record StartingPoint(
   private CompletionStage<List<LogRow>> readFrom(UUID writer, long from, List<LogRow> rows) {
     return pages
         .read(writer, from, Lanes.ALL)
-        .thenCompose(
-            page -> {
-              rows.addAll(page.rows());
-              return page.isLast()
-                  ? completedFuture(rows)
-                  : readFrom(writer, from + page.rows().size(), rows);
-            });
+        .thenCompose(page -> {
+          rows.addAll(page.rows());
+          return page.isLast()
+              ? completedFuture(rows)
+              : readFrom(writer, from + page.rows().size(), rows);
+        });
   }
 }

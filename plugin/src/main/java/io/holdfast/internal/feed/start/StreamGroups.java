@@ -175,14 +175,13 @@ public final class StreamGroups {
       return completedFuture(streams);
     }
     return ScannedStreams.findSettled(found.stream().map(FirstRows.Found::scan).toList(), checks)
-        .thenApply(
-            settled -> {
-              for (int i = 0; i < found.size(); i++) {
-                String id = found.get(i).scan().persistenceId();
-                streams.put(id, new Stream(id, settled.get(i), found.get(i).events()));
-              }
-              return streams;
-            });
+        .thenApply(settled -> {
+          for (int i = 0; i < found.size(); i++) {
+            String id = found.get(i).scan().persistenceId();
+            streams.put(id, new Stream(id, settled.get(i), found.get(i).events()));
+          }
+          return streams;
+        });
   }
 
   private record GroupChecks(CassandraStorage storage, List<String> ids, boolean isDense)

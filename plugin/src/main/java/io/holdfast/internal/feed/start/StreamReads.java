@@ -107,9 +107,8 @@ public final class StreamReads {
    */
   public Source<FeedRow, NotUsed> rows(
       StreamGroups groups, FeedPages pages, Function<FeedRange, Source<FeedRow, NotUsed>> logged) {
-    return PortableCalls.fromAttributes(
-            attrs ->
-                groups.read(resumeAfter).mapAsync(1, group -> find(group, WaitListener.in(attrs))))
+    return PortableCalls.fromAttributes(attrs ->
+            groups.read(resumeAfter).mapAsync(1, group -> find(group, WaitListener.in(attrs))))
         // In lists, since each element of an inner source costs a message.
         .flatMapConcat(group -> events(group, pages))
         .mapConcat(events -> events)
@@ -141,19 +140,18 @@ public final class StreamReads {
     settledReads
         .readBeforeLogs(persistenceId)
         .thenApply(SettledStream::requireNoSuspectedLoss)
-        .whenComplete(
-            (settled, failure) -> {
-              if (failure != null || settled.complete()) {
-                Stages.complete(result, settled, failure);
-                return;
-              }
-              stalls.inDoubt(persistenceId, "its last events");
-              if (!result.isDone()) { // A lasting stall fails a reader that has an end.
-                node.clocks()
-                    .pause(PAUSE)
-                    .thenRun(() -> pollUntilSettled(persistenceId, stalls, result));
-              }
-            });
+        .whenComplete((settled, failure) -> {
+          if (failure != null || settled.complete()) {
+            Stages.complete(result, settled, failure);
+            return;
+          }
+          stalls.inDoubt(persistenceId, "its last events");
+          if (!result.isDone()) { // A lasting stall fails a reader that has an end.
+            node.clocks()
+                .pause(PAUSE)
+                .thenRun(() -> pollUntilSettled(persistenceId, stalls, result));
+          }
+        });
   }
 
   /** The events of a group after the reader's offset, one stream after the other. */
@@ -216,12 +214,11 @@ public final class StreamReads {
   public CompletionStage<FeedRange> rest() {
     return node.logs()
         .readWriters()
-        .thenApply(
-            now -> {
-              if (now != writers) { // The same object, unless the stored list was replaced.
-                throw LogCache.listReplaced();
-              }
-              return range.withoutStreams();
-            });
+        .thenApply(now -> {
+          if (now != writers) { // The same object, unless the stored list was replaced.
+            throw LogCache.listReplaced();
+          }
+          return range.withoutStreams();
+        });
   }
 }

@@ -95,17 +95,15 @@ public final class TimestampSearch {
     }
     return storage
         .readLogBegin(writer.id())
-        .thenCompose(
-            begin -> {
-              Instant lastDeletedAt = begin.loggedAt();
-              if (begin.position() > LogRow.FIRST_POSITION && !lastDeletedAt.isBefore(time)) {
-                return searchDeleted(writer.id(), LogRow.FIRST_POSITION, begin)
-                    .thenCompose(
-                        first ->
-                            requireUnneeded(writer.id(), first, begin).thenApply(none -> first));
-              }
-              return searchFrom(writer, begin.position());
-            })
+        .thenCompose(begin -> {
+          Instant lastDeletedAt = begin.loggedAt();
+          if (begin.position() > LogRow.FIRST_POSITION && !lastDeletedAt.isBefore(time)) {
+            return searchDeleted(writer.id(), LogRow.FIRST_POSITION, begin)
+                .thenCompose(
+                    first -> requireUnneeded(writer.id(), first, begin).thenApply(none -> first));
+          }
+          return searchFrom(writer, begin.position());
+        })
         .thenApply(from -> new Match(writer, from));
   }
 
@@ -114,10 +112,9 @@ public final class TimestampSearch {
     return from >= begin.position()
         ? completedFuture(LogRow.FIRST_POSITION)
         : NeededRows.read(LogQueries.of(storage), writer, from, SoughtKeys.ALL_ROWS)
-            .thenCompose(
-                page ->
-                    searchDeleted(writer, page.nextPage(), begin)
-                        .thenApply(later -> Math.max(later, page.endBefore(time))));
+            .thenCompose(page ->
+                searchDeleted(writer, page.nextPage(), begin)
+                    .thenApply(later -> Math.max(later, page.endBefore(time))));
   }
 
   private CompletionStage<Void> requireUnneeded(UUID writer, long from, LogBegin begin) {
@@ -125,15 +122,13 @@ public final class TimestampSearch {
       return completedFuture(null);
     }
     return NeededRows.read(LogQueries.of(storage), writer, from, sought)
-        .thenCompose(
-            needed -> {
-              if (needed.next(from) == from) {
-                throw new ExpiredOffsetException(
-                    "a row that writer %s logged at %s is deleted"
-                        .formatted(writer, begin.loggedAt()));
-              }
-              return requireUnneeded(writer, needed.next(from), begin);
-            });
+        .thenCompose(needed -> {
+          if (needed.next(from) == from) {
+            throw new ExpiredOffsetException(
+                "a row that writer %s logged at %s is deleted".formatted(writer, begin.loggedAt()));
+          }
+          return requireUnneeded(writer, needed.next(from), begin);
+        });
   }
 
   private CompletionStage<Long> searchFrom(RegisteredWriter writer, long begin) {

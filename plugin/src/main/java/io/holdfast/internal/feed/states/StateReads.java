@@ -98,11 +98,10 @@ public final class StateReads {
       StateFilter filter,
       FeedRange range,
       Function<FeedRange, Source<List<WantedRow>, NotUsed>> logRows) {
-    return Source.lazyCompletionStageSource(
-            () ->
-                states
-                    .requireLogged() // Fails if older builds may run, which log no states.
-                    .thenCompose(logged -> new Run(filter, range, logRows).changes()))
+    return Source.lazyCompletionStageSource(() ->
+            states
+                .requireLogged() // Fails if older builds may run, which log no states.
+                .thenCompose(logged -> new Run(filter, range, logRows).changes()))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
@@ -166,10 +165,9 @@ public final class StateReads {
       }
       return logs.readWriters()
           .thenCompose(known -> logs.check(range.begin())) // refuses a foreign offset
-          .thenCompose(
-              writers ->
-                  rewindIfNew(place, writers)
-                      .thenCompose(positions -> storedThenLogged(place, positions, writers)));
+          .thenCompose(writers ->
+              rewindIfNew(place, writers)
+                  .thenCompose(positions -> storedThenLogged(place, positions, writers)));
     }
 
     private CompletionStage<Source<StateChange, NotUsed>> storedThenLogged(
@@ -213,14 +211,13 @@ public final class StateReads {
     private CompletionStage<Source<StateChange, NotUsed>> afterStored(
         LogPositions positions, KnownWriters writers) {
       return logs.readWriters()
-          .thenApply(
-              now -> {
-                if (now != writers) { // The object changes only if the stored list is replaced.
-                  throw LogCache.listReplaced();
-                }
-                return readLogged(
-                    new FeedRange(range.storeId(), positions.withoutStreams(), range.end()));
-              });
+          .thenApply(now -> {
+            if (now != writers) { // The object changes only if the stored list is replaced.
+              throw LogCache.listReplaced();
+            }
+            return readLogged(
+                new FeedRange(range.storeId(), positions.withoutStreams(), range.end()));
+          });
     }
 
     private Source<StateChange, NotUsed> readLogged(FeedRange from) {
@@ -269,9 +266,8 @@ public final class StateReads {
               write.met(),
               () -> states.read(entry.persistenceId(), use),
               now -> now.isDecided(entry) || now.latest().revision() != replacedRevision)
-          .thenCompose(
-              now ->
-                  now.isDecided(entry) ? completedFuture(now.latest()) : states.decide(entry, use))
+          .thenCompose(now ->
+              now.isDecided(entry) ? completedFuture(now.latest()) : states.decide(entry, use))
           .thenApply(state -> new StateChange(state, write.offset()));
     }
   }

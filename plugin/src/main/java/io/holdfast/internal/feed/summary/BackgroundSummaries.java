@@ -81,10 +81,9 @@ public final class BackgroundSummaries {
     this.list = new WriterListReader(storage, ownLogs::remove, () -> {}, () -> {});
     this.lastRound = clocks.now();
     if (interval.isPresent()) {
-      storage.onLogRow(
-          (writer, row) ->
-              ownLogs.merge(
-                  writer, new Growth(row.settledTo(), 1L + row.entries().size()), Growth::plus));
+      storage.onLogRow((writer, row) ->
+          ownLogs.merge(
+              writer, new Growth(row.settledTo(), 1L + row.entries().size()), Growth::plus));
     }
   }
 
@@ -112,13 +111,12 @@ public final class BackgroundSummaries {
       return completedFuture(null);
     }
     return task.get()
-        .whenComplete(
-            (done, failure) -> {
-              isRunning.set(false);
-              if (failure != null) {
-                LOG.debug("Could not summarize the writer logs; it is tried again", failure);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          isRunning.set(false);
+          if (failure != null) {
+            LOG.debug("Could not summarize the writer logs; it is tried again", failure);
+          }
+        });
   }
 
   private CompletionStage<Void> extendOwnLogs(long minGrowth) {
@@ -130,10 +128,9 @@ public final class BackgroundSummaries {
   private CompletionStage<Void> extend(UUID writer, Growth growth) {
     return summarizer
         .extend(writer, growth.end())
-        .thenRun(
-            () ->
-                ownLogs.computeIfPresent(
-                    writer, (id, now) -> new Growth(now.end(), now.size() - growth.size())));
+        .thenRun(() ->
+            ownLogs.computeIfPresent(
+                writer, (id, now) -> new Growth(now.end(), now.size() - growth.size())));
   }
 
   private CompletionStage<Void> completeEndedLogs(KnownWriters known) {
@@ -153,10 +150,8 @@ public final class BackgroundSummaries {
     return storage
         .readWriter(RegisteredWriter.FIRST_NUMBER)
         .thenApply(first -> first.orElseThrow().id())
-        .thenCompose(
-            first ->
-                storage.with(
-                    tables -> completeAndRecord(known, tables.commitLog().annex(), first)));
+        .thenCompose(first ->
+            storage.with(tables -> completeAndRecord(known, tables.commitLog().annex(), first)));
   }
 
   /** The record saves later nodes a request for each log before the oldest living one. */
@@ -165,14 +160,12 @@ public final class BackgroundSummaries {
     long endedTo = known.living().isEmpty() ? known.last() : known.living().get(0).number() - 1;
     return annex
         .readSummarized(firstWriter)
-        .thenCompose(
-            recorded ->
-                completeFrom(recorded + 1, known)
-                    .thenCompose(
-                        done ->
-                            endedTo > recorded
-                                ? annex.recordSummarized(firstWriter, endedTo)
-                                : completedFuture(null)));
+        .thenCompose(recorded ->
+            completeFrom(recorded + 1, known)
+                .thenCompose(done ->
+                    endedTo > recorded
+                        ? annex.recordSummarized(firstWriter, endedTo)
+                        : completedFuture(null)));
   }
 
   private CompletionStage<Void> completeFrom(long first, KnownWriters known) {
@@ -180,14 +173,13 @@ public final class BackgroundSummaries {
     return new EarlierWriters(storage, known)
         .read(numbers.stream().mapToLong(Long::longValue))
         .thenApply(all -> numbers.stream().map(all::get).filter(this::needsSummaries).toList())
-        .thenCompose(
-            ended ->
-                Stages.oneByOne(
-                    ended,
-                    log ->
-                        summarizer
-                            .extend(log.id(), log.end().orElseThrow())
-                            .thenRun(() -> completed.add(log.id()))));
+        .thenCompose(ended ->
+            Stages.oneByOne(
+                ended,
+                log ->
+                    summarizer
+                        .extend(log.id(), log.end().orElseThrow())
+                        .thenRun(() -> completed.add(log.id()))));
   }
 
   private boolean needsSummaries(RegisteredWriter log) {

@@ -59,13 +59,12 @@ public final class SoughtKeys {
     List<Condition> all = new ArrayList<>(more);
     filter
         .conditions()
-        .forEach(
-            (name, values) -> {
-              Integer kind = KINDS.get(name);
-              if (kind != null) {
-                all.add(anyOf(kind, values));
-              }
-            });
+        .forEach((name, values) -> {
+          Integer kind = KINDS.get(name);
+          if (kind != null) {
+            all.add(anyOf(kind, values));
+          }
+        });
     List<Condition> withoutSlices = List.copyOf(all);
     all.add(inSlices(filter, stateBit));
     return new SoughtKeys(withoutSlices, all);

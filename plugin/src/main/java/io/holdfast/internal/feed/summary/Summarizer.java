@@ -35,12 +35,11 @@ public record Summarizer(LogReads logs, SummaryStorage storage, Executor executo
     }
     return storage
         .readLastSummary(writer, position)
-        .thenCompose(
-            last ->
-                last.isEmpty()
-                    ? readProgress(writer, StoredSummary.sectionStart(position) - 1)
-                    : completedFuture(
-                        Summary.isWhole(last.get()) ? last.get().to() : last.get().from()));
+        .thenCompose(last ->
+            last.isEmpty()
+                ? readProgress(writer, StoredSummary.sectionStart(position) - 1)
+                : completedFuture(
+                    Summary.isWhole(last.get()) ? last.get().to() : last.get().from()));
   }
 
   private CompletionStage<Void> summarize(UUID writer, long from, long to) {
@@ -67,13 +66,12 @@ public record Summarizer(LogReads logs, SummaryStorage storage, Executor executo
   /** Empty if the first row is missing or damaged. */
   private CompletionStage<List<LogRow>> read(UUID writer, long from, int maxRows) {
     return logs.readLog(writer, from, maxRows)
-        .exceptionallyCompose(
-            failure -> {
-              if (DamageException.in(failure).isEmpty()) {
-                return failedFuture(failure);
-              }
-              return maxRows == 1 ? completedFuture(List.of()) : read(writer, from, 1);
-            });
+        .exceptionallyCompose(failure -> {
+          if (DamageException.in(failure).isEmpty()) {
+            return failedFuture(failure);
+          }
+          return maxRows == 1 ? completedFuture(List.of()) : read(writer, from, 1);
+        });
   }
 
   private CompletionStage<Void> keepAdoptions(UUID writer, List<LogRow> rows) {

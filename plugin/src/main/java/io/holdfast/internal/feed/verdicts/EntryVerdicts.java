@@ -95,11 +95,10 @@ public final class EntryVerdicts {
     int entries = row.entries().size();
     List<Integer> needed = IntStream.range(0, entries).filter(isNeeded).boxed().toList();
     return readAllLanes(writer, row)
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? clocks.pause(retryDelay).thenApply(passed -> Optional.<List<Verdict>>empty())
-                    : decideEntries(writer, found.get(0), needed, entries));
+        .thenCompose(found ->
+            found.isEmpty()
+                ? clocks.pause(retryDelay).thenApply(passed -> Optional.<List<Verdict>>empty())
+                : decideEntries(writer, found.get(0), needed, entries));
   }
 
   /**

@@ -128,22 +128,21 @@ public final class DurableStates
     }
     return objects
         .deserialize(state)
-        .handle(
-            (value, failure) -> {
-              if (failure == null) {
-                return Optional.ofNullable(value);
-              }
-              Throwable cause = Stages.unwrap(failure);
-              throw new SerializationException(
-                  "the state of '%s' at revision %s (serializer %s, manifest '%s') cannot be read: %s. Mend its serializer; or delete the state, and the actor begins with its empty state"
-                      .formatted(
-                          row.persistenceId(),
-                          row.revision(),
-                          state.serializerId(),
-                          state.manifest(),
-                          cause),
-                  cause);
-            });
+        .handle((value, failure) -> {
+          if (failure == null) {
+            return Optional.ofNullable(value);
+          }
+          Throwable cause = Stages.unwrap(failure);
+          throw new SerializationException(
+              "the state of '%s' at revision %s (serializer %s, manifest '%s') cannot be read: %s. Mend its serializer; or delete the state, and the actor begins with its empty state"
+                  .formatted(
+                      row.persistenceId(),
+                      row.revision(),
+                      state.serializerId(),
+                      state.manifest(),
+                      cause),
+              cause);
+        });
   }
 
   @Override
@@ -238,16 +237,14 @@ public final class DurableStates
   private CompletionStage<Done> deleteLatest(String persistenceId) {
     PersistenceIds.check(persistenceId);
     return readLatest(persistenceId)
-        .thenCompose(
-            row ->
-                row.state() == null
-                    ? completedFuture(Done.getInstance())
-                    : delete(persistenceId, row.revision() + 1))
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof DeleteRevisionException
-                    ? deleteLatest(persistenceId) // Another revision was stored since the read.
-                    : CompletableFuture.failedFuture(failure));
+        .thenCompose(row ->
+            row.state() == null
+                ? completedFuture(Done.getInstance())
+                : delete(persistenceId, row.revision() + 1))
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof DeleteRevisionException
+                ? deleteLatest(persistenceId) // Another revision was stored since the read.
+                : CompletableFuture.failedFuture(failure));
   }
 
   @Override
@@ -342,11 +339,10 @@ public final class DurableStates
           last.put(requireNonNull(persistenceId, "persistenceId"), end);
       return (before == null ? completedFuture(null) : before)
           .thenCompose(ended -> operation.get())
-          .whenComplete(
-              (result, failure) -> {
-                last.remove(persistenceId, end);
-                end.complete(null);
-              });
+          .whenComplete((result, failure) -> {
+            last.remove(persistenceId, end);
+            end.complete(null);
+          });
     }
   }
 }

@@ -83,12 +83,10 @@ final class StateChanges {
     return deserializer
         .apply(state)
         .exceptionally(failure -> throwWithOffset(Stages.unwrap(failure), change))
-        .thenApply(
-            value ->
-                value.isPresent()
-                    ? new UpdatedDurableState<>(
-                        id, revision, value.get(), change.offset(), timestamp)
-                    : new DeletedDurableState<>(id, revision, change.offset(), timestamp));
+        .thenApply(value ->
+            value.isPresent()
+                ? new UpdatedDurableState<>(id, revision, value.get(), change.offset(), timestamp)
+                : new DeletedDurableState<>(id, revision, change.offset(), timestamp));
   }
 
   private static Optional<Object> throwWithOffset(Throwable cause, StateChange change) {

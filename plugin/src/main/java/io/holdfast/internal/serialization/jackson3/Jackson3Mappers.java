@@ -36,11 +36,10 @@ final class Jackson3Mappers {
         .configureForJackson2()
         .addModule(Locales.module()) // Jackson 3 would misread the script in zh_TW_#Hant.
         .accessorNaming(new BeanNames()) // getURL() gives "url", not "URL".
-        .changeDefaultVisibility(
-            visible ->
-                visible
-                    .withCreatorVisibility(JsonAutoDetect.Visibility.ANY)
-                    .withScalarConstructorVisibility(JsonAutoDetect.Visibility.ANY))
+        .changeDefaultVisibility(visible ->
+            visible
+                .withCreatorVisibility(JsonAutoDetect.Visibility.ANY)
+                .withScalarConstructorVisibility(JsonAutoDetect.Visibility.ANY))
         .disable(
             DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS,
             DateTimeFeature.NORMALIZE_DESERIALIZED_ZONE_ID,

@@ -73,11 +73,10 @@ public final class ForeignAnnotations {
   /** The element's annotations of one version, also those inside a bundle of annotations. */
   private static Stream<String> names(AnnotatedElement element, Jackson jackson) {
     return Stream.of(element.getDeclaredAnnotations())
-        .flatMap(
-            one ->
-                one.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class)
-                    ? Stream.of(one.annotationType().getAnnotations())
-                    : Stream.of(one))
+        .flatMap(one ->
+            one.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class)
+                ? Stream.of(one.annotationType().getAnnotations())
+                : Stream.of(one))
         .map(Annotation::annotationType)
         .filter(type -> type.getPackageName().equals(jackson.prefix + ".databind.annotation"))
         .map(Class::getSimpleName);

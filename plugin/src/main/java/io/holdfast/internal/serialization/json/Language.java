@@ -44,10 +44,9 @@ public enum Language {
   public boolean isAmong(Stream<?> modules) {
     return modules
         .map(String::valueOf)
-        .anyMatch(
-            id ->
-                id.contains(title + "Module")
-                    || id.contains(".module." + title.toLowerCase(Locale.ROOT) + "."));
+        .anyMatch(id ->
+            id.contains(title + "Module")
+                || id.contains(".module." + title.toLowerCase(Locale.ROOT) + "."));
   }
 
   /** Explains that a class of this language lacks its module. */

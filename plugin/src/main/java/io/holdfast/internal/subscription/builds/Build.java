@@ -131,14 +131,13 @@ public record Build(
       boolean keepsOrder) {
     Set<String> wanted = filter.eventTypes();
     Set<String> types = new TreeSet<>();
-    knownTypes.forEach(
-        (type, highest) -> {
-          if (wanted.isEmpty() || wanted.contains(type)) {
-            for (int version = 1; version <= highest; version++) {
-              types.add(typeHash(type, version));
-            }
-          }
-        });
+    knownTypes.forEach((type, highest) -> {
+      if (wanted.isEmpty() || wanted.contains(type)) {
+        for (int version = 1; version <= highest; version++) {
+          types.add(typeHash(type, version));
+        }
+      }
+    });
     SliceRange slices = filter.sliceRange();
     List<Object> identity =
         List.of(service, filter.conditions(), slices.min(), slices.max(), types, keepsOrder);

@@ -172,13 +172,12 @@ public final class Selection {
       return completedFuture(true);
     }
     return defers(row.streamId(), row.version())
-        .thenApply(
-            defers -> {
-              if (defers) {
-                deferredRows.add(row.generation());
-              }
-              return defers;
-            });
+        .thenApply(defers -> {
+          if (defers) {
+            deferredRows.add(row.generation());
+          }
+          return defers;
+        });
   }
 
   /**
@@ -228,11 +227,10 @@ public final class Selection {
                 || ours.unreadableType().filter(this::awaitedKnowsNewer).isPresent());
     for (FeedFilter other : awaitedFilters) {
       isDeferred =
-          isDeferred.thenCompose(
-              isDeferredAlready ->
-                  isDeferredAlready
-                      ? completedFuture(true)
-                      : lookUp(other, stream, version).thenApply(theirs -> !ours.includes(theirs)));
+          isDeferred.thenCompose(isDeferredAlready ->
+              isDeferredAlready
+                  ? completedFuture(true)
+                  : lookUp(other, stream, version).thenApply(theirs -> !ours.includes(theirs)));
     }
     return isDeferred;
   }
@@ -268,10 +266,9 @@ public final class Selection {
     List<Delivery> deferred =
         List.of(new Delivery.Deferred(last.streamId(), last.version(), last.offset(), reason));
     return lookUp(own, last.streamId(), last.version())
-        .thenCompose(
-            found ->
-                needsAwaitedBuild(last.streamId(), last.version(), found)
-                    .thenApply(defers -> defers ? deferred : ownParts(allParts, found)));
+        .thenCompose(found ->
+            needsAwaitedBuild(last.streamId(), last.version(), found)
+                .thenApply(defers -> defers ? deferred : ownParts(allParts, found)));
   }
 
   private boolean isOwn(Delivery part) {
@@ -288,9 +285,8 @@ public final class Selection {
     List<Delivery> kept = new ArrayList<>(allParts);
     if (found.unreadableType().isEmpty()) {
       // A delivery that is not Given stands for the whole event, so any selected part keeps it.
-      kept.removeIf(
-          part ->
-              part instanceof Delivery.Given ? !found.has(part.part()) : found.parts().isEmpty());
+      kept.removeIf(part ->
+          part instanceof Delivery.Given ? !found.has(part.part()) : found.parts().isEmpty());
     }
     if (!kept.isEmpty() && kept.get(kept.size() - 1) instanceof Delivery.Given last) {
       FeedOffset end = allParts.get(allParts.size() - 1).offset();
@@ -319,11 +315,10 @@ public final class Selection {
   private CompletionStage<Found> lookUp(FeedFilter filter, String stream, long version) {
     return readParts(filter, stream, version)
         .thenApply(parts -> new Found(parts, Optional.empty()))
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof UnreadableEventException unreadable
-                    ? completedFuture(new Found(List.of(), Optional.of(unreadable.type())))
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof UnreadableEventException unreadable
+                ? completedFuture(new Found(List.of(), Optional.of(unreadable.type())))
+                : CompletableFuture.failedFuture(failure));
   }
 
   private CompletionStage<List<StreamDomainEvent<?>>> readParts(

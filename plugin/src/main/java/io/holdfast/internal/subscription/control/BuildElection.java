@@ -234,13 +234,11 @@ public final class BuildElection {
     return local
         .store()
         .setBuild(local.name(), before.build(), next.text())
-        .thenCompose(
-            isStored -> {
-              if (isStored && !own.countsIn(before)) {
-                LOG.info(
-                    "Subscription '{}' moves to the nodes of this build: {}", local.name(), own);
-              }
-              return local.read().thenApply(row -> isStored); // updates this node's copy
-            });
+        .thenCompose(isStored -> {
+          if (isStored && !own.countsIn(before)) {
+            LOG.info("Subscription '{}' moves to the nodes of this build: {}", local.name(), own);
+          }
+          return local.read().thenApply(row -> isStored); // updates this node's copy
+        });
   }
 }

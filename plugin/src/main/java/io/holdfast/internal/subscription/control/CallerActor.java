@@ -91,12 +91,11 @@ final class CallerActor extends LoopActor implements WaitingCalls.Sender {
   }
 
   private void found(Receptionist.Listing listing) {
-    locations.forEach(
-        (instance, location) -> {
-          if (listing.isForKey(location.key)) {
-            location.actors = listing.getServiceInstances(location.key);
-            calls.moved(instance);
-          }
-        });
+    locations.forEach((instance, location) -> {
+      if (listing.isForKey(location.key)) {
+        location.actors = listing.getServiceInstances(location.key);
+        calls.moved(instance);
+      }
+    });
   }
 }

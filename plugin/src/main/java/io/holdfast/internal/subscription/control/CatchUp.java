@@ -83,11 +83,10 @@ public final class CatchUp {
   private CompletionStage<Void> begin(LocalSubscription local) {
     Optional<ErasureLog> log = local.handling().erasures().map(erasures -> erasures.log());
     CompletionStage<Long> last = log.map(ErasureLog::last).orElse(completedFuture(0L));
-    return last.thenAccept(
-        number -> {
-          lastErasure = number;
-          checkInstances(local);
-        });
+    return last.thenAccept(number -> {
+      lastErasure = number;
+      checkInstances(local);
+    });
   }
 
   /** Each check begins anew, because the number of instances may have changed. */
@@ -96,10 +95,8 @@ public final class CatchUp {
         .read()
         .thenCompose(row -> Stages.results(row.instances(), index -> check(local, row, index)))
         .thenApply(delays -> delays.stream().flatMap(Optional::stream).max(Duration::compareTo))
-        .thenAccept(
-            longest ->
-                longest.ifPresentOrElse(
-                    delay -> checkAgain(local, delay), () -> result.complete(null)))
+        .thenAccept(longest ->
+            longest.ifPresentOrElse(delay -> checkAgain(local, delay), () -> result.complete(null)))
         .exceptionally(this::fail);
   }
 
@@ -201,11 +198,10 @@ public final class CatchUp {
           .erased(definition, instance)
           .thenCompose(log::verified) // A cursor that the log does not have counts as none.
           .thenCompose(cursor -> log.next(cursor.number(), lastErasure))
-          .handle(
-              (next, failure) ->
-                  failure != null
-                      ? Optional.of("a database fails: " + FailureText.of(Stages.unwrap(failure)))
-                      : next.map(this::describeUnfinished))
+          .handle((next, failure) ->
+              failure != null
+                  ? Optional.of("a database fails: " + FailureText.of(Stages.unwrap(failure)))
+                  : next.map(this::describeUnfinished))
           .thenApply(problem -> problem.flatMap(details -> notYet(state(), details)));
     }
 
@@ -248,12 +244,11 @@ public final class CatchUp {
   private CompletionStage<Void> awaitPassed(AwaitedEvents events) {
     return calls
         .await(events, clocks.remaining(timeout, began))
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof NotHandledException known
-                        && known.reason() == Reason.PARKED
-                    ? completedFuture(null)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof NotHandledException known
+                    && known.reason() == Reason.PARKED
+                ? completedFuture(null)
+                : failedFuture(failure));
   }
 
   private NotHandledException timedOut(State state, @Nullable Lag lag, String details) {

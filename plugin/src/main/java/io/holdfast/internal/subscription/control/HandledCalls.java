@@ -121,11 +121,10 @@ final class HandledCalls {
     EventStore store = consumer.store();
     return store
         .getStreamVersion(streamId, ReadConsistency.OWNER)
-        .thenCompose(
-            seen ->
-                seen >= expected
-                    ? completedFuture(seen)
-                    : store.getStreamVersion(streamId, ReadConsistency.LINEARIZABLE));
+        .thenCompose(seen ->
+            seen >= expected
+                ? completedFuture(seen)
+                : store.getStreamVersion(streamId, ReadConsistency.LINEARIZABLE));
   }
 
   static void check(Duration timeout) {
@@ -189,27 +188,23 @@ final class HandledCalls {
     CompletableFuture<Void> passed = new CompletableFuture<>();
     var unused =
         passed
-            .thenCompose(
-                done ->
-                    deferred.await(
-                        events.streamId(),
-                        events.fromVersion(),
-                        events.toVersion(),
-                        clocks.remaining(timeout, began)))
-            .whenComplete(
-                (cause, failure) -> {
-                  if (failure != null) {
-                    Throwable thrown = Stages.unwrap(failure);
-                    result.completeExceptionally(
-                        thrown instanceof NotHandledException
-                            ? thrown
-                            : unavailable(events, thrown));
-                  } else if (cause.isPresent()) {
-                    result.completeExceptionally(stillDeferred(events, timeout, cause.get()));
-                  } else {
-                    result.complete(null);
-                  }
-                });
+            .thenCompose(done ->
+                deferred.await(
+                    events.streamId(),
+                    events.fromVersion(),
+                    events.toVersion(),
+                    clocks.remaining(timeout, began)))
+            .whenComplete((cause, failure) -> {
+              if (failure != null) {
+                Throwable thrown = Stages.unwrap(failure);
+                result.completeExceptionally(
+                    thrown instanceof NotHandledException ? thrown : unavailable(events, thrown));
+              } else if (cause.isPresent()) {
+                result.completeExceptionally(stillDeferred(events, timeout, cause.get()));
+              } else {
+                result.complete(null);
+              }
+            });
     return passed;
   }
 
@@ -221,11 +216,10 @@ final class HandledCalls {
   private CompletionStage<Void> afterLeaving(CompletionStage<Void> result, Runnable failAsStopped) {
     CompletableFuture<Void> afterRemoval = new CompletableFuture<>();
     var unused =
-        result.whenComplete(
-            (done, failure) -> {
-              waiting.remove(failAsStopped);
-              Stages.complete(afterRemoval, null, failure);
-            });
+        result.whenComplete((done, failure) -> {
+          waiting.remove(failAsStopped);
+          Stages.complete(afterRemoval, null, failure);
+        });
     return afterRemoval;
   }
 
@@ -245,11 +239,10 @@ final class HandledCalls {
                 call.result().completeExceptionally(notStored(events, version));
               }
             })
-        .exceptionally(
-            failure -> {
-              call.result().completeExceptionally(unavailable(events, Stages.unwrap(failure)));
-              return null;
-            });
+        .exceptionally(failure -> {
+          call.result().completeExceptionally(unavailable(events, Stages.unwrap(failure)));
+          return null;
+        });
   }
 
   private NotHandledException notStored(AwaitedEvents events, long streamVersion) {

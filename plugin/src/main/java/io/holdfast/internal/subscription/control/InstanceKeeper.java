@@ -88,12 +88,10 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
     ActorRef<Message> callerActor =
         actors.start(CallerActor.create(local, registry), members.callerName());
     actors.start(
-        Behaviors.<Message>withTimers(
-            timers ->
-                Behaviors.setup(
-                    context ->
-                        new InstanceKeeper(
-                            context, timers, local, registry, members, election, callerActor))),
+        Behaviors.<Message>withTimers(timers ->
+            Behaviors.setup(context ->
+                new InstanceKeeper(
+                    context, timers, local, registry, members, election, callerActor))),
         members.keeperName());
     return callerActor;
   }

@@ -78,14 +78,12 @@ final class PassCheck {
   }
 
   private void run(CompletionStage<?> step) {
-    step.whenComplete(
-        (done, failure) -> {
-          if (failure != null) {
-            result.completeExceptionally(
-                SubscriptionFailures.of(
-                    local.name(), Stages.unwrap(failure), /* isChange= */ false));
-          }
-        });
+    step.whenComplete((done, failure) -> {
+      if (failure != null) {
+        result.completeExceptionally(
+            SubscriptionFailures.of(local.name(), Stages.unwrap(failure), /* isChange= */ false));
+      }
+    });
   }
 
   private CompletionStage<Void> begin() {
@@ -94,12 +92,10 @@ final class PassCheck {
     unhandled.clear();
     return local
         .read()
-        .thenCompose(
-            row ->
-                Stages.results(row.instances(), instance -> listAhead(row, instance))
-                    .thenAccept(
-                        listed ->
-                            run(listed.contains(false) ? beginLater() : round(row, FIRST_ROUND))));
+        .thenCompose(row ->
+            Stages.results(row.instances(), instance -> listAhead(row, instance))
+                .thenAccept(listed ->
+                    run(listed.contains(false) ? beginLater() : round(row, FIRST_ROUND))));
   }
 
   private CompletionStage<Void> beginLater() {
@@ -114,11 +110,10 @@ final class PassCheck {
     return local
         .report(instance)
         .thenCompose(reported -> local.progress().read(row, instance, reported))
-        .thenCompose(
-            position ->
-                position.isEmpty() // The number of instances is changing.
-                    ? completedFuture(false)
-                    : listAhead(row, instance, position.get().offset()));
+        .thenCompose(position ->
+            position.isEmpty() // The number of instances is changing.
+                ? completedFuture(false)
+                : listAhead(row, instance, position.get().offset()));
   }
 
   private CompletionStage<Boolean> listAhead(Subscription row, int instance, FeedOffset offset) {
@@ -129,17 +124,16 @@ final class PassCheck {
     }
     FeedOffset from = known.orStored(local, row, instance, offset);
     return EventsAhead.read(reads, from)
-        .thenCompose(
-            found -> {
-              if (!found.lag().atLeast()) {
-                ahead.putAll(found.events());
-                found.last().ifPresent(event -> lastListed.put(instance, event));
-                return completedFuture(true);
-              }
-              known.forget(instance); // That place may be the cause, if it has expired.
-              obstacle = "an instance is far behind, or cannot read an event; see its status";
-              return target == null ? findTarget(reads, offset) : completedFuture(false);
-            });
+        .thenCompose(found -> {
+          if (!found.lag().atLeast()) {
+            ahead.putAll(found.events());
+            found.last().ifPresent(event -> lastListed.put(instance, event));
+            return completedFuture(true);
+          }
+          known.forget(instance); // That place may be the cause, if it has expired.
+          obstacle = "an instance is far behind, or cannot read an event; see its status";
+          return target == null ? findTarget(reads, offset) : completedFuture(false);
+        });
   }
 
   private CompletionStage<Boolean> findTarget(RangeReads reads, FeedOffset offset) {
@@ -159,39 +153,36 @@ final class PassCheck {
     CompletionStage<?> over = local.clocks().pause(wait);
     return Stages.all(some, events -> awaitHandled(events.in(row.generation()), wait))
         .thenCompose(asked -> readRows(row))
-        .thenAccept(
-            found -> {
-              // After a reset, an instance removes a row before it handles the event again.
-              if (!local.definition().generation().equals(row.generation())) {
-                run(beginLater());
-              } else if (ahead.isEmpty()) {
-                if (found
-                    .isEmpty()) { // Otherwise, an event may still be ahead, behind a parked one.
-                  known.add(local, row, lastListed);
-                }
-                result.complete(found);
-              } else if (!result.isDone()) {
-                Duration longer = local.settings().pollInterval().plus(FIRST_ROUND);
-                run(
-                    ahead.size() < before
-                        ? round(row, FIRST_ROUND)
-                        : over.thenCompose(waited -> round(row, longer)));
-              }
-            });
+        .thenAccept(found -> {
+          // After a reset, an instance removes a row before it handles the event again.
+          if (!local.definition().generation().equals(row.generation())) {
+            run(beginLater());
+          } else if (ahead.isEmpty()) {
+            if (found.isEmpty()) { // Otherwise, an event may still be ahead, behind a parked one.
+              known.add(local, row, lastListed);
+            }
+            result.complete(found);
+          } else if (!result.isDone()) {
+            Duration longer = local.settings().pollInterval().plus(FIRST_ROUND);
+            run(
+                ahead.size() < before
+                    ? round(row, FIRST_ROUND)
+                    : over.thenCompose(waited -> round(row, longer)));
+          }
+        });
   }
 
   private CompletionStage<?> awaitHandled(AwaitedEvents events, Duration wait) {
     return calls
         .await(events, wait)
-        .handle(
-            (handled, failure) -> {
-              if (failure == null) {
-                ahead.remove(events.streamId());
-              } else {
-                obstacle = String.valueOf(Stages.unwrap(failure).getMessage());
-              }
-              return events;
-            });
+        .handle((handled, failure) -> {
+          if (failure == null) {
+            ahead.remove(events.streamId());
+          } else {
+            obstacle = String.valueOf(Stages.unwrap(failure).getMessage());
+          }
+          return events;
+        });
   }
 
   /** Reads the subscription's definition again afterwards. */
@@ -199,11 +190,10 @@ final class PassCheck {
     return local
         .parked(row)
         .withRetried()
-        .thenApply(
-            rows -> {
-              rows.forEach(this::remember);
-              return List.copyOf(unhandled.values());
-            });
+        .thenApply(rows -> {
+          rows.forEach(this::remember);
+          return List.copyOf(unhandled.values());
+        });
   }
 
   private void remember(ParkedEvent row) {

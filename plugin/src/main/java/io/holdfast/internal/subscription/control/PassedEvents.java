@@ -60,13 +60,12 @@ final class PassedEvents {
         () -> local.read().thenCompose(definition -> ahead(definition, events));
     return polling
         .until(replayBegan, findAhead, this::isStable)
-        .thenApply(
-            found -> {
-              Set<ParkedEvent> ahead =
-                  found.orElseThrow(
-                      () -> new IllegalStateException("the number of instances is changing"));
-              return events.stream().filter(event -> !ahead.contains(event)).toList();
-            });
+        .thenApply(found -> {
+          Set<ParkedEvent> ahead =
+              found.orElseThrow(
+                  () -> new IllegalStateException("the number of instances is changing"));
+          return events.stream().filter(event -> !ahead.contains(event)).toList();
+        });
   }
 
   /** False during a handover, and while a running instance may soon pass a newly parked event. */
@@ -102,12 +101,11 @@ final class PassedEvents {
     return local
         .report(instance)
         .thenCompose(reported -> local.progress().read(definition, instance, reported))
-        .thenCompose(
-            position ->
-                position.isEmpty()
-                    ? completedFuture(false)
-                    : addAfterOffset(definition, position.get().offset(), events, ahead)
-                        .thenApply(done -> true));
+        .thenCompose(position ->
+            position.isEmpty()
+                ? completedFuture(false)
+                : addAfterOffset(definition, position.get().offset(), events, ahead)
+                    .thenApply(done -> true));
   }
 
   /** Adds the events that come after an offset. If the offsets do not tell, the feed does. */

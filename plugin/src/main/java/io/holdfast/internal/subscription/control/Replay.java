@@ -139,15 +139,14 @@ final class Replay {
       return completedFuture(false);
     }
     return rows.ofStream(stream, emptyBelow.getOrDefault(stream, 1L), event.version())
-        .thenApply(
-            parked -> {
-              if (parked.stream().anyMatch(other -> IN_STREAM.compare(other, event) < 0)) {
-                blockedStreams.add(stream);
-                return false;
-              }
-              emptyBelow.put(stream, event.version());
-              return true;
-            });
+        .thenApply(parked -> {
+          if (parked.stream().anyMatch(other -> IN_STREAM.compare(other, event) < 0)) {
+            blockedStreams.add(stream);
+            return false;
+          }
+          emptyBelow.put(stream, event.version());
+          return true;
+        });
   }
 
   private CompletionStage<ReplayedEvents> handleOrDefer(
@@ -201,11 +200,10 @@ final class Replay {
                   .toList();
             })
         .thenCompose(parkedParts -> callHandler(parked, ownRows, parkedParts))
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof RejectedException unreadable
-                    ? keepParked(parked, ownRows, Blame.EVENT, unreadable)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof RejectedException unreadable
+                ? keepParked(parked, ownRows, Blame.EVENT, unreadable)
+                : failedFuture(failure));
   }
 
   private CompletionStage<ReplayedEvents> callHandler(
@@ -213,11 +211,10 @@ final class Replay {
     ProgressStore store = local.progress();
     List<FeedEvent> wanted = selection.forHandler(parts);
     return (isAutomatic ? store.retry(parked, wanted) : store.replay(parked, wanted))
-        .thenCompose(
-            commit ->
-                commit instanceof ProgressStore.Commit.Refused refused
-                    ? keepParked(parked, ownRows, refused.blame(), refused.cause())
-                    : remove(ownRows).thenApply(done -> parts.isEmpty() ? DELETED : HANDLED));
+        .thenCompose(commit ->
+            commit instanceof ProgressStore.Commit.Refused refused
+                ? keepParked(parked, ownRows, refused.blame(), refused.cause())
+                : remove(ownRows).thenApply(done -> parts.isEmpty() ? DELETED : HANDLED));
   }
 
   /**

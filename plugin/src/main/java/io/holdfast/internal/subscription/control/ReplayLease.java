@@ -71,13 +71,12 @@ final class ReplayLease {
     return local
         .store()
         .lease(local.name(), expectedHolder, id, LIFETIME)
-        .thenApply(
-            isHeld -> {
-              if (isHeld) {
-                confirmed = sent;
-              }
-              return isHeld;
-            });
+        .thenApply(isHeld -> {
+          if (isHeld) {
+            confirmed = sent;
+          }
+          return isHeld;
+        });
   }
 
   private CompletionStage<Void> acquire() {
@@ -88,21 +87,19 @@ final class ReplayLease {
             began,
             () -> retrying.run(takeIfFree, (count, cause) -> count <= MAX_FAILURES && !mustStop),
             isHeld -> isHeld || mustStop) // After MAX_WAIT, it gives the last result.
-        .exceptionally(
-            failure -> {
-              Throwable cause = Stages.unwrap(failure);
-              throw SubscriptionFailures.of(local.name(), cause, /* isChange= */ false);
-            })
-        .thenAccept(
-            isHeld -> {
-              if (!isHeld) {
-                throw mustStop
-                    ? nodeStopping()
-                    : unavailable(
-                        "another replay has been running for more than %s s; try again later"
-                            .formatted(MAX_WAIT.toSeconds()));
-              }
-            });
+        .exceptionally(failure -> {
+          Throwable cause = Stages.unwrap(failure);
+          throw SubscriptionFailures.of(local.name(), cause, /* isChange= */ false);
+        })
+        .thenAccept(isHeld -> {
+          if (!isHeld) {
+            throw mustStop
+                ? nodeStopping()
+                : unavailable(
+                    "another replay has been running for more than %s s; try again later"
+                        .formatted(MAX_WAIT.toSeconds()));
+          }
+        });
   }
 
   private <T> CompletionStage<T> runAndRelease(Function<ReplayLease, CompletionStage<T>> replay) {
@@ -121,12 +118,11 @@ final class ReplayLease {
   private void renewUntil(CompletableFuture<?> replay) {
     clocks
         .pause(RENEWAL)
-        .thenRun(
-            () -> {
-              if (!replay.isDone() && !local.node().hasEnded().getAsBoolean()) {
-                takeOrRenew(id).whenComplete((isHeld, failure) -> renewUntil(replay));
-              }
-            });
+        .thenRun(() -> {
+          if (!replay.isDone() && !local.node().hasEnded().getAsBoolean()) {
+            takeOrRenew(id).whenComplete((isHeld, failure) -> renewUntil(replay));
+          }
+        });
   }
 
   /** Throws an {@link UnavailableException} if the node stops, or the lease is about to expire. */

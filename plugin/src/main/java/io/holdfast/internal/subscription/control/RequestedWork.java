@@ -67,12 +67,11 @@ record RequestedWork(LocalSubscription local, Predicate<Subscription> hasInterru
 
   private CompletionStage<Skipped> skip(int instance) {
     return control(instance)
-        .orElseThrow(
-            () ->
-                new UnavailableException(
-                    SubscriptionFailures.ALL_STREAMS,
-                    "subscription '%s': instance %s is moving to another node; try again"
-                        .formatted(local.name(), instance)))
+        .orElseThrow(() ->
+            new UnavailableException(
+                SubscriptionFailures.ALL_STREAMS,
+                "subscription '%s': instance %s is moving to another node; try again"
+                    .formatted(local.name(), instance)))
         .skip()
         .thenApply(event -> new Skipped(instance, event.streamId(), event.version()));
   }
@@ -81,10 +80,9 @@ record RequestedWork(LocalSubscription local, Predicate<Subscription> hasInterru
     Optional<FeedOffset> from = Optional.ofNullable(request.from()).map(FeedOffset::parse);
     return local
         .read()
-        .thenCompose(
-            definition -> {
-              SubscriptionChanges.checkRebuild(definition);
-              return local.progress().rebuild(from, request.emptied());
-            });
+        .thenCompose(definition -> {
+          SubscriptionChanges.checkRebuild(definition);
+          return local.progress().rebuild(from, request.emptied());
+        });
   }
 }

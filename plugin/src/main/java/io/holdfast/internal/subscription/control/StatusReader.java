@@ -63,9 +63,8 @@ public record StatusReader(LocalSubscription local) {
     }
     var found = Stages.unwrapped(local.selection(definition).blindSpot());
     local.clocks().onTimeout(found, STORE_TIMEOUT, () -> found.complete(Optional.empty()));
-    return found.handle(
-        (spot, failure) ->
-            failure != null ? all : all.stream().map(one -> withError(one, spot)).toList());
+    return found.handle((spot, failure) ->
+        failure != null ? all : all.stream().map(one -> withError(one, spot)).toList());
   }
 
   private InstanceStatus withWarning(InstanceStatus status) {
@@ -83,14 +82,13 @@ public record StatusReader(LocalSubscription local) {
     return local
         .report(instance)
         .thenCompose(reported -> summarize(instance, definition, reported))
-        .thenCompose(
-            summary ->
-                EventsAhead.read(feed, summary.offset())
-                    .thenApply(EventsAhead::lag)
-                    .exceptionallyCompose(failure -> uncounted(summary, failure))
-                    .thenCombine(
-                        local.parked(definition).count(instance),
-                        (lag, parked) -> summary.withCounts(instance, feed.slices(), parked, lag)));
+        .thenCompose(summary ->
+            EventsAhead.read(feed, summary.offset())
+                .thenApply(EventsAhead::lag)
+                .exceptionallyCompose(failure -> uncounted(summary, failure))
+                .thenCombine(
+                    local.parked(definition).count(instance),
+                    (lag, parked) -> summary.withCounts(instance, feed.slices(), parked, lag)));
   }
 
   /** Prefers the offset in the handler's store to the reported one, which is only a copy. */
@@ -102,15 +100,14 @@ public record StatusReader(LocalSubscription local) {
     int attempts = failing.map(Progress::attempts).orElse(0);
     var stored = Stages.unwrapped(local.progress().read(definition, instance, reported));
     limitWait(stored, instance);
-    return stored.handle(
-        (position, failure) -> {
-          if (failure == null) {
-            FeedOffset offset = position.map(Position::offset).orElse(reportedOffset);
-            return new Summary(offset, state, attempts, failing.map(Progress::error));
-          }
-          var error = Optional.of("its offset cannot be read: " + FailureText.of(failure));
-          return new Summary(reportedOffset, State.RETRYING, Math.max(1, attempts), error);
-        });
+    return stored.handle((position, failure) -> {
+      if (failure == null) {
+        FeedOffset offset = position.map(Position::offset).orElse(reportedOffset);
+        return new Summary(offset, state, attempts, failing.map(Progress::error));
+      }
+      var error = Optional.of("its offset cannot be read: " + FailureText.of(failure));
+      return new Summary(reportedOffset, State.RETRYING, Math.max(1, attempts), error);
+    });
   }
 
   /** A read may wait behind a call of the handler that hangs. It then ends empty, without error. */

@@ -128,9 +128,8 @@ public final class SubscriptionControl {
     SubscriptionChanges changes = changes(local);
     return changes
         .requestInstances(row, instances)
-        .thenCompose(
-            stored ->
-                changes.awaitInstances(row, instances, RESCALE_TIMEOUT, local::isNodeStopping))
+        .thenCompose(stored ->
+            changes.awaitInstances(row, instances, RESCALE_TIMEOUT, local::isNodeStopping))
         .thenCompose(done -> local.read().handle((refreshed, failure) -> null));
   }
 
@@ -243,17 +242,15 @@ public final class SubscriptionControl {
       Function<LocalSubscription, CompletionStage<T>> operation, boolean isChange) {
     return Stages.unwrapped(
         Stages.limited(START_TIMEOUT, started.copy(), executor)
-            .exceptionally(
-                failure -> {
-                  throw failure instanceof TimeoutException
-                      ? SubscriptionFailures.notStarted(name, failure)
-                      : SubscriptionFailures.of(name, Stages.unwrap(failure), ONLY_READS);
-                })
+            .exceptionally(failure -> {
+              throw failure instanceof TimeoutException
+                  ? SubscriptionFailures.notStarted(name, failure)
+                  : SubscriptionFailures.of(name, Stages.unwrap(failure), ONLY_READS);
+            })
             .thenApply(Started::local)
             .thenCompose(operation)
-            .exceptionally(
-                failure -> {
-                  throw SubscriptionFailures.of(name, Stages.unwrap(failure), isChange);
-                }));
+            .exceptionally(failure -> {
+              throw SubscriptionFailures.of(name, Stages.unwrap(failure), isChange);
+            }));
   }
 }

@@ -129,11 +129,10 @@ final class SubscriptionStart {
     return endWork
         .get()
         .thenCompose(ended -> actors.stopAll())
-        .handle(
-            (done, failure) -> {
-              registry.remove(consumer.name()); // From now on it may be started again.
-              return null;
-            });
+        .handle((done, failure) -> {
+          registry.remove(consumer.name()); // From now on it may be started again.
+          return null;
+        });
   }
 
   /** Closing asks all work of the subscription on this node to stop, and waits for it. */
@@ -163,14 +162,13 @@ final class SubscriptionStart {
   private void run() {
     retried(() -> registry.store().register(consumer.name(), consumer.instances(), from))
         .thenCompose(this::electAndHost)
-        .whenComplete(
-            (running, failure) -> {
-              if (failure != null) {
-                refuse(Stages.unwrap(failure));
-              } else {
-                runUntilStopAsked(running);
-              }
-            });
+        .whenComplete((running, failure) -> {
+          if (failure != null) {
+            refuse(Stages.unwrap(failure));
+          } else {
+            runUntilStopAsked(running);
+          }
+        });
   }
 
   private void runUntilStopAsked(Started running) {
@@ -231,14 +229,13 @@ final class SubscriptionStart {
     BuildElection election = new BuildElection(local, members);
     Optional<BuildBeacon> beacon = startBeacon(local, members);
     return retried(election::start)
-        .thenApply(
-            done -> {
-              local.meters(); // Registers them, so that a node without instances shows zeros.
-              local.progress().meet(members); // An empty ledger asks them if it has lost offsets.
-              beacon.ifPresent(actor -> publishBeacon(local, election, actor));
-              return new Started(
-                  local, InstanceKeeper.start(actors, local, registry, members, election));
-            });
+        .thenApply(done -> {
+          local.meters(); // Registers them, so that a node without instances shows zeros.
+          local.progress().meet(members); // An empty ledger asks them if it has lost offsets.
+          beacon.ifPresent(actor -> publishBeacon(local, election, actor));
+          return new Started(
+              local, InstanceKeeper.start(actors, local, registry, members, election));
+        });
   }
 
   private Optional<BuildBeacon> startBeacon(LocalSubscription local, ClusterMembers members) {
@@ -286,11 +283,10 @@ final class SubscriptionStart {
         SubscriptionFailures.of(consumer.name(), cause, /* isChange= */ false);
     LOG.error("Subscription '{}' is not started: {}", consumer.name(), failure.getMessage());
     undo()
-        .thenRun(
-            () -> {
-              started.completeExceptionally(failure);
-              stopped.complete(null);
-            });
+        .thenRun(() -> {
+          started.completeExceptionally(failure);
+          stopped.complete(null);
+        });
   }
 
   /** Checked only until the first rescale. After that, the stored number overrides the code's. */

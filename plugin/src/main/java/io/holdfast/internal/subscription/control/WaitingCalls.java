@@ -90,20 +90,18 @@ final class WaitingCalls {
 
   /** An instance runs on another node now. */
   void moved(int instance) {
-    calls.forEach(
-        (callId, waiting) -> {
-          if (instanceOf(waiting) == instance) {
-            sender.ask(instance, callId, waiting.call.events(), INTERVAL);
-          }
-        });
+    calls.forEach((callId, waiting) -> {
+      if (instanceOf(waiting) == instance) {
+        sender.ask(instance, callId, waiting.call.events(), INTERVAL);
+      }
+    });
   }
 
   /** Other instances have the streams now. */
   void rescaled(int newInstances) {
     instances = newInstances;
-    calls.forEach(
-        (callId, waiting) ->
-            sender.ask(instanceOf(waiting), callId, waiting.call.events(), INTERVAL));
+    calls.forEach((callId, waiting) ->
+        sender.ask(instanceOf(waiting), callId, waiting.call.events(), INTERVAL));
   }
 
   private int instanceOf(Waiting waiting) {

@@ -31,12 +31,9 @@ public record ErasingHandler(FeedBatchHandler events, BlockingCallback callback)
     if (!(handler instanceof ErasingHandler erasing)) {
       return given;
     }
-    return Optional.of(
-        (subject, offset) -> {
-          erasing.callback.onErased(subject);
-          return given.isPresent()
-              ? given.get().onErased(subject, offset)
-              : completedFuture(subject);
-        });
+    return Optional.of((subject, offset) -> {
+      erasing.callback.onErased(subject);
+      return given.isPresent() ? given.get().onErased(subject, offset) : completedFuture(subject);
+    });
   }
 }

@@ -85,28 +85,26 @@ public record ErasureHandling(
     }
     String subject = requireNonNull(parts.get(0).event().subject());
     return log.isErased(subject)
-        .thenApply(
-            isErased -> {
-              if (isErased) {
-                forgetKeys.accept(subject::equals);
-              }
-              return isErased;
-            });
+        .thenApply(isErased -> {
+          if (isErased) {
+            forgetKeys.accept(subject::equals);
+          }
+          return isErased;
+        });
   }
 
   /** Fails with an {@link OutageException} if the parts may be {@linkplain #areStale stale}. */
   CompletionStage<Void> requireUnerased(List<FeedEvent> parts) {
     return areStale(parts)
-        .handle(
-            (isStale, failure) -> {
-              if (failure != null || isStale) {
-                throw new OutageException(
-                    failure == null
-                        ? "its subject was erased during the replay; replay it again"
-                        : FailureText.of(Stages.unwrap(failure)),
-                    null);
-              }
-              return null;
-            });
+        .handle((isStale, failure) -> {
+          if (failure != null || isStale) {
+            throw new OutageException(
+                failure == null
+                    ? "its subject was erased during the replay; replay it again"
+                    : FailureText.of(Stages.unwrap(failure)),
+                null);
+          }
+          return null;
+        });
   }
 }

@@ -97,12 +97,11 @@ public final class HandlerCalls {
   static void whenGivenUp(Runnable action) {
     CompletionStage<?> call = RESULT_OF_RUNNING_CALL.get();
     if (call != null) {
-      call.whenComplete(
-          (value, failure) -> {
-            if (failure != null && failure.getCause() instanceof GivenUpException) {
-              THREADS.execute(action);
-            }
-          });
+      call.whenComplete((value, failure) -> {
+        if (failure != null && failure.getCause() instanceof GivenUpException) {
+          THREADS.execute(action);
+        }
+      });
     }
   }
 
@@ -139,12 +138,11 @@ public final class HandlerCalls {
     // The turn passes on before the caller's callbacks run, because those may block.
     CompletableFuture<T> reply = new CompletableFuture<>();
     CompletionStage<T> result = call.result;
-    result.handle(
-        (value, failure) -> {
-          untrack(call);
-          call.passTurnIfOver();
-          return failure == null ? reply.complete(value) : reply.completeExceptionally(failure);
-        });
+    result.handle((value, failure) -> {
+      untrack(call);
+      call.passTurnIfOver();
+      return failure == null ? reply.complete(value) : reply.completeExceptionally(failure);
+    });
     track(call);
     if (hasTurn) {
       call.begin(); // Otherwise the call before it does this, in passTurnIfOver().
@@ -157,11 +155,10 @@ public final class HandlerCalls {
       Callable<? extends CompletionStage<? extends T>> handler, CompletableFuture<T> result) {
     try {
       requireNonNull(handler.call(), "the handler returned null in place of a stage")
-          .handle(
-              (value, failure) ->
-                  failure == null
-                      ? result.complete(value)
-                      : result.completeExceptionally(HandlerException.of(failure)));
+          .handle((value, failure) ->
+              failure == null
+                  ? result.complete(value)
+                  : result.completeExceptionally(HandlerException.of(failure)));
     } catch (Throwable thrown) {
       result.completeExceptionally(HandlerException.of(thrown));
     }

@@ -112,20 +112,18 @@ public record OwedAnnotation(
         id ->
             readPage
                 .apply(id)
-                .thenApply(
-                    page -> {
-                      pages.put(id, page);
-                      log.addFirst(page);
-                      return page;
-                    });
+                .thenApply(page -> {
+                  pages.put(id, page);
+                  log.addFirst(page);
+                  return page;
+                });
     CompletionStage<String> oldest = completedFuture(text);
     for (int i = 0; i < pagesBefore(text); i++) {
       oldest =
-          oldest.thenCompose(
-              next ->
-                  next.isEmpty()
-                      ? completedFuture(next)
-                      : prependPage.apply(next.substring(0, next.indexOf(','))));
+          oldest.thenCompose(next ->
+              next.isEmpty()
+                  ? completedFuture(next)
+                  : prependPage.apply(next.substring(0, next.indexOf(','))));
     }
     return oldest.thenApply(first -> parse(log, pages));
   }

@@ -104,9 +104,8 @@ final class ErasureSteps {
 
   /** Finds the cursor. Call it after the session is open, and before the feed is. */
   CompletionStage<Boolean> open(UUID generation, FeedOffset offset) {
-    return asOwner(
-        () ->
-            ifTrue(findCursor(generation, offset), () -> asOwner(() -> reportCursor(generation))));
+    return asOwner(() ->
+        ifTrue(findCursor(generation, offset), () -> asOwner(() -> reportCursor(generation))));
   }
 
   /** Reads first who owns the instance now, so that a former owner leaves the report alone. */
@@ -117,34 +116,28 @@ final class ErasureSteps {
   private CompletionStage<Boolean> findCursor(UUID generation, FeedOffset offset) {
     return reportRow
         .take(generation, owner) // Reads the reported cursor, and shuts former owners out.
-        .thenCompose(
-            found -> {
-              reported = found;
-              Cursor stored = session.erased().or(() -> found).orElse(Cursor.NONE);
-              // An instance reports before its first event, so without a report it has had none.
-              boolean isFirstStart = found.isEmpty() && stored.equals(Cursor.NONE);
-              // A cursor whose entry a restore has lost is verified as NONE.
-              return isFirstStart && emptyAt.equals(Optional.of(offset))
-                  ? erasures.log().end().thenCompose(end -> skipTo(end, offset))
-                  : erasures
-                      .log()
-                      .verified(stored)
-                      .thenAccept(this::beginAt)
-                      .thenApply(done -> true);
-            });
+        .thenCompose(found -> {
+          reported = found;
+          Cursor stored = session.erased().or(() -> found).orElse(Cursor.NONE);
+          // An instance reports before its first event, so without a report it has had none.
+          boolean isFirstStart = found.isEmpty() && stored.equals(Cursor.NONE);
+          // A cursor whose entry a restore has lost is verified as NONE.
+          return isFirstStart && emptyAt.equals(Optional.of(offset))
+              ? erasures.log().end().thenCompose(end -> skipTo(end, offset))
+              : erasures.log().verified(stored).thenAccept(this::beginAt).thenApply(done -> true);
+        });
   }
 
   private CompletionStage<Boolean> skipTo(Cursor end, FeedOffset offset) {
     return session
         .skipErasures(end, offset)
-        .thenApply(
-            commit -> {
-              if (commit instanceof Commit.Refused refused) {
-                throw new CompletionException(refused.cause());
-              }
-              beginAt(end);
-              return !(commit instanceof Commit.Displaced);
-            });
+        .thenApply(commit -> {
+          if (commit instanceof Commit.Refused refused) {
+            throw new CompletionException(refused.cause());
+          }
+          beginAt(end);
+          return !(commit instanceof Commit.Displaced);
+        });
   }
 
   private void beginAt(Cursor found) {
@@ -170,15 +163,13 @@ final class ErasureSteps {
     setCursor(Cursor.NONE);
     return !local.progress().storesOffsets() || reported.equals(Optional.of(cursor))
         ? completedFuture(true)
-        : asOwner(
-            () ->
-                reportRow
-                    .take(generation, owner)
-                    .thenCompose(
-                        taken ->
-                            taken.isEmpty() && emptyAt.isPresent()
-                                ? completedFuture(true) // The first start is still to come.
-                                : reportCursor(generation)));
+        : asOwner(() ->
+            reportRow
+                .take(generation, owner)
+                .thenCompose(taken ->
+                    taken.isEmpty() && emptyAt.isPresent()
+                        ? completedFuture(true) // The first start is still to come.
+                        : reportCursor(generation)));
   }
 
   /** Names the erasure that holds the cursor up. Thread-safe. */
@@ -193,18 +184,17 @@ final class ErasureSteps {
     Moment began = local.clocks().now();
     CompletionStage<Long> lastNr = erasures.log().last();
     CompletionStage<Boolean> followed =
-        lastNr.thenCompose(
-            last -> {
-              if (lastOldNr > last) { // The latest erasures may have come during a restart.
-                lastOldNr = last - MAX_PER_STEP;
-              }
-              if (lastOldNr - lastTriedNr <= MAX_PER_STEP) {
-                lastOldNr = last;
-              }
-              return ifTrue(
-                  ifTrue(retryObstacle(offset), () -> retryAhead(offset)),
-                  () -> runUntried(offset, last, MAX_PER_STEP, began));
-            });
+        lastNr.thenCompose(last -> {
+          if (lastOldNr > last) { // The latest erasures may have come during a restart.
+            lastOldNr = last - MAX_PER_STEP;
+          }
+          if (lastOldNr - lastTriedNr <= MAX_PER_STEP) {
+            lastOldNr = last;
+          }
+          return ifTrue(
+              ifTrue(retryObstacle(offset), () -> retryAhead(offset)),
+              () -> runUntried(offset, last, MAX_PER_STEP, began));
+        });
     return ifTrue(followed, () -> reportCursor(generation))
         // Opening again empties the set, which bounds its memory.
         .thenApply(goesOn -> goesOn && erasedSubjects.size() < MAX_ERASED_SUBJECTS);
@@ -215,37 +205,35 @@ final class ErasureSteps {
     boolean overtakes = lastOldNr < last;
     CompletionStage<Optional<Entry>> untried =
         erasures.log().next(overtakes ? lastOldNr : lastTriedNr, last);
-    return untried.thenCompose(
-        next -> {
-          if (next.isEmpty()) {
-            lastOldNr = last;
-            return completedFuture(true);
-          }
-          return ifTrue(
-              overtakes
-                  ? overtake(next.get(), 1, offset)
-                  : runCallback(next.get(), /* movesCursor= */ obstacle == null, offset),
-              () ->
-                  quota == 1 || isOver(local.settings().pollInterval(), began)
-                      ? completedFuture(true)
-                      : runUntried(offset, last, quota - 1, began));
-        });
+    return untried.thenCompose(next -> {
+      if (next.isEmpty()) {
+        lastOldNr = last;
+        return completedFuture(true);
+      }
+      return ifTrue(
+          overtakes
+              ? overtake(next.get(), 1, offset)
+              : runCallback(next.get(), /* movesCursor= */ obstacle == null, offset),
+          () ->
+              quota == 1 || isOver(local.settings().pollInterval(), began)
+                  ? completedFuture(true)
+                  : runUntried(offset, last, quota - 1, began));
+    });
   }
 
   private CompletionStage<Boolean> overtake(Entry erasure, int attempt, FeedOffset offset) {
     return erase(new Entry(cursor, erasure.subject()), offset)
-        .thenApply(
-            commit -> {
-              if (commit instanceof Commit.Displaced) {
-                return false;
-              }
-              lastOldNr = Math.max(lastOldNr, erasure.cursor().number());
-              failedAhead.removeIf(failed -> failed.erasure().equals(erasure));
-              if (commit instanceof Commit.Refused refused) {
-                failedAhead.add(logFailure(erasure, refused.error(), attempt));
-              }
-              return true;
-            });
+        .thenApply(commit -> {
+          if (commit instanceof Commit.Displaced) {
+            return false;
+          }
+          lastOldNr = Math.max(lastOldNr, erasure.cursor().number());
+          failedAhead.removeIf(failed -> failed.erasure().equals(erasure));
+          if (commit instanceof Commit.Refused refused) {
+            failedAhead.add(logFailure(erasure, refused.error(), attempt));
+          }
+          return true;
+        });
   }
 
   private CompletionStage<Boolean> retryAhead(FeedOffset offset) {
@@ -280,15 +268,14 @@ final class ErasureSteps {
     // The session may store the entry's cursor, which must not pass the obstacle.
     Entry toStore = movesCursor ? erasure : new Entry(cursor, erasure.subject());
     return erase(toStore, offset)
-        .thenApply(
-            commit -> {
-              if (commit instanceof Commit.Refused refused) {
-                recordFailure(erasure, movesCursor, refused.error());
-              } else if (movesCursor) {
-                setCursor(erasure.cursor()); // If it was displaced, open() finds the true one.
-              }
-              return !(commit instanceof Commit.Displaced);
-            });
+        .thenApply(commit -> {
+          if (commit instanceof Commit.Refused refused) {
+            recordFailure(erasure, movesCursor, refused.error());
+          } else if (movesCursor) {
+            setCursor(erasure.cursor()); // If it was displaced, open() finds the true one.
+          }
+          return !(commit instanceof Commit.Displaced);
+        });
   }
 
   private CompletionStage<Commit> erase(Entry toStore, FeedOffset offset) {
@@ -335,10 +322,9 @@ final class ErasureSteps {
     reported = Optional.empty(); // If the write fails, the row's content is unknown.
     return reportRow
         .write(generation, owner, cursor, local.clocks().wall().instant())
-        .thenApply(
-            isOwner -> {
-              reported = isOwner ? Optional.of(cursor) : Optional.empty();
-              return isOwner;
-            });
+        .thenApply(isOwner -> {
+          reported = isOwner ? Optional.of(cursor) : Optional.empty();
+          return isOwner;
+        });
   }
 }

@@ -164,18 +164,17 @@ final class EventSteps {
       Optional<List<ParkedEvent>> listed, Effect.Inspect step) {
     return session
         .current(step.offset())
-        .thenCompose(
-            position -> {
-              // A restored store may name a parked event whose row is gone.
-              boolean isInPlace =
-                  position.isPresent() && listed.map(position.get()::isCoveredBy).orElse(true);
-              List<ParkedEvent> known = listed.orElse(List.of());
-              return isInPlace
-                  ? afterErasures(
-                      followErasures(step),
-                      () -> session.recordParked(known).thenCompose(done -> replayDue(known, step)))
-                  : completedFuture(OUTDATED);
-            });
+        .thenCompose(position -> {
+          // A restored store may name a parked event whose row is gone.
+          boolean isInPlace =
+              position.isPresent() && listed.map(position.get()::isCoveredBy).orElse(true);
+          List<ParkedEvent> known = listed.orElse(List.of());
+          return isInPlace
+              ? afterErasures(
+                  followErasures(step),
+                  () -> session.recordParked(known).thenCompose(done -> replayDue(known, step)))
+              : completedFuture(OUTDATED);
+        });
   }
 
   private Optional<CompletionStage<Boolean>> followErasures(Effect.Inspect step) {
@@ -195,20 +194,19 @@ final class EventSteps {
         row -> !ParkedRows.isRetried(row) || local.retries().isDue(row);
     List<ParkedEvent> candidates = step.desired().definition().paused() ? List.of() : listed;
     return WaitReason.dueQueues(candidates, local.build().keepsOrder(), step.desired().selection())
-        .thenApply(
-            due -> {
-              List<ParkedEvent> events =
-                  due.stream()
-                      .filter(queue -> isReached.test(queue.get(0)))
-                      .filter(queue -> isBackoffOver.test(queue.get(0)))
-                      .flatMap(List::stream)
-                      .filter(row -> unpassed.filter(event -> event.isParkedAs(row)).isEmpty())
-                      .toList();
-              if (!events.isEmpty()) {
-                replayUnlessBusy(() -> completedFuture(events));
-              }
-              return InstanceInput.Signal.INSPECTED;
-            });
+        .thenApply(due -> {
+          List<ParkedEvent> events =
+              due.stream()
+                  .filter(queue -> isReached.test(queue.get(0)))
+                  .filter(queue -> isBackoffOver.test(queue.get(0)))
+                  .flatMap(List::stream)
+                  .filter(row -> unpassed.filter(event -> event.isParkedAs(row)).isEmpty())
+                  .toList();
+          if (!events.isEmpty()) {
+            replayUnlessBusy(() -> completedFuture(events));
+          }
+          return InstanceInput.Signal.INSPECTED;
+        });
   }
 
   private void replayUnlessBusy(Supplier<CompletionStage<List<ParkedEvent>>> events) {
@@ -299,12 +297,11 @@ final class EventSteps {
     return local
         .store()
         .isOwner(local.name(), instance, owner)
-        .thenAccept(
-            isOwner -> {
-              if (!isOwner) {
-                throw new IllegalStateException("the instance was started elsewhere too");
-              }
-            });
+        .thenAccept(isOwner -> {
+          if (!isOwner) {
+            throw new IllegalStateException("the instance was started elsewhere too");
+          }
+        });
   }
 
   private WaitRule rule(List<Delivery> event) {
@@ -365,16 +362,14 @@ final class EventSteps {
       List<Delivery> events, Effect.Offer offer, Optional<Receipt> receipt) {
     Selection selection = offer.desired().selection();
     return readIfNeeded(events, offer)
-        .handle(
-            (parts, failure) ->
-                failure == null
-                    ? session.handle(
-                        selection.forHandler(parts), Backlog.last(events).offset(), receipt)
-                    : completedFuture(failedRead(Stages.unwrap(failure))))
+        .handle((parts, failure) ->
+            failure == null
+                ? session.handle(
+                    selection.forHandler(parts), Backlog.last(events).offset(), receipt)
+                : completedFuture(failedRead(Stages.unwrap(failure))))
         .thenCompose(nestedStage -> nestedStage)
-        .handle(
-            (commit, error) ->
-                error == null ? resultOf(commit, events, offer) : unknownOutcome(events, error));
+        .handle((commit, error) ->
+            error == null ? resultOf(commit, events, offer) : unknownOutcome(events, error));
   }
 
   private static Commit failedRead(Throwable failure) {
@@ -460,12 +455,11 @@ final class EventSteps {
         .confirm(step.desired().selection())
         .thenCompose(
             isConfirmed -> isConfirmed ? storeAndPass(newRow, event) : completedFuture(OUTDATED))
-        .exceptionally(
-            failure -> {
-              String reason = newRow.map(row -> row.error() + "; ").orElse("");
-              String cause = FailureText.of(Stages.unwrap(failure));
-              return refused(event, "%sit cannot be parked yet: %s".formatted(reason, cause));
-            });
+        .exceptionally(failure -> {
+          String reason = newRow.map(row -> row.error() + "; ").orElse("");
+          String cause = FailureText.of(Stages.unwrap(failure));
+          return refused(event, "%sit cannot be parked yet: %s".formatted(reason, cause));
+        });
   }
 
   private CompletionStage<InstanceInput> storeAndPass(
@@ -478,26 +472,24 @@ final class EventSteps {
     unpassed = Optional.empty();
     return session
         .park(Backlog.last(event))
-        .handle(
-            (commit, failure) -> {
-              if (failure != null) {
-                return unknownOutcome(event, failure);
-              } else if (commit instanceof Commit.Refused refused) {
-                unpassed = Optional.of(Backlog.last(event));
-                return refused(event, refused.error());
-              }
-              return commit instanceof Commit.Committed
-                  ? new InstanceInput.Passed(event, /* isParked= */ true)
-                  : OUTDATED;
-            });
+        .handle((commit, failure) -> {
+          if (failure != null) {
+            return unknownOutcome(event, failure);
+          } else if (commit instanceof Commit.Refused refused) {
+            unpassed = Optional.of(Backlog.last(event));
+            return refused(event, refused.error());
+          }
+          return commit instanceof Commit.Committed
+              ? new InstanceInput.Passed(event, /* isParked= */ true)
+              : OUTDATED;
+        });
   }
 
   /** Advances the stored offset over a stretch of the feed without events. */
   CompletionStage<InstanceInput> moveOn(FeedOffset later) {
     return session
         .handle(List.of(), later)
-        .thenApply(
-            commit ->
-                commit instanceof Commit.Committed ? new InstanceInput.MovedOn(later) : OUTDATED);
+        .thenApply(commit ->
+            commit instanceof Commit.Committed ? new InstanceInput.MovedOn(later) : OUTDATED);
   }
 }

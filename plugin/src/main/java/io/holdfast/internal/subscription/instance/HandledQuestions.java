@@ -253,11 +253,10 @@ final class HandledQuestions {
   private CompletionStage<List<ParkedEvent>> readParked(AwaitedEvents events) {
     boolean hasParked = lastParked != null;
     return rows.ofStream(events.streamId(), events.fromVersion(), events.toVersion())
-        .thenCompose(
-            parked ->
-                parked.isEmpty() && hasParked
-                    ? requireOwner.get().thenApply(confirmed -> parked)
-                    : completedFuture(parked));
+        .thenCompose(parked ->
+            parked.isEmpty() && hasParked
+                ? requireOwner.get().thenApply(confirmed -> parked)
+                : completedFuture(parked));
   }
 
   private void answerUnlessLost(OwedEvents listed, Consumer<HandledAnswer> reply) {

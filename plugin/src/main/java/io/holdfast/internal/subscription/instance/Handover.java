@@ -95,22 +95,20 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
       return completedFuture(Signal.STILL_HANDING_OVER);
     }
     return Stages.results(old.instances(), other -> local.finalOffset(old, other))
-        .thenCompose(
-            all ->
-                all.contains(Optional.<FeedOffset>empty())
-                    ? completedFuture(Signal.STILL_HANDING_OVER)
-                    : beginNext(old, all.stream().map(Optional::orElseThrow).toList()));
+        .thenCompose(all ->
+            all.contains(Optional.<FeedOffset>empty())
+                ? completedFuture(Signal.STILL_HANDING_OVER)
+                : beginNext(old, all.stream().map(Optional::orElseThrow).toList()));
   }
 
   private CompletionStage<InstanceInput> beginNext(Subscription old, List<FeedOffset> finals) {
     return local
         .progress()
         .assign(old, finals) // empty if the handover is already over
-        .thenCompose(
-            beginning ->
-                beginning.isEmpty()
-                    ? completedFuture(null)
-                    : local.store().rescale(local.name(), old, beginning.get()))
+        .thenCompose(beginning ->
+            beginning.isEmpty()
+                ? completedFuture(null)
+                : local.store().rescale(local.name(), old, beginning.get()))
         .thenCompose(done -> end());
   }
 }

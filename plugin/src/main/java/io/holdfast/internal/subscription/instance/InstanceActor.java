@@ -44,16 +44,11 @@ public final class InstanceActor extends LoopActor {
       int number,
       ServiceKey<Message> key,
       Function<List<ParkedEvent>, CompletionStage<?>> replay) {
-    return Behaviors.withTimers(
-        timers ->
-            Behaviors.setup(
-                context -> {
-                  context
-                      .getSystem()
-                      .receptionist()
-                      .tell(Receptionist.register(key, context.getSelf()));
-                  return new InstanceActor(context, timers, local, number, replay);
-                }));
+    return Behaviors.withTimers(timers ->
+        Behaviors.setup(context -> {
+          context.getSystem().receptionist().tell(Receptionist.register(key, context.getSelf()));
+          return new InstanceActor(context, timers, local, number, replay);
+        }));
   }
 
   @Override

@@ -78,11 +78,10 @@ public final class InstanceRunner implements InstanceControl {
     @Override
     public CompletionStage<?> deliver(List<Delivery> deliveries) {
       CompletableFuture<Void> next = new CompletableFuture<>();
-      ifCurrent(
-          () -> {
-            demand = next;
-            accept(new InstanceInput.Delivered(deliveries));
-          });
+      ifCurrent(() -> {
+        demand = next;
+        accept(new InstanceInput.Delivered(deliveries));
+      });
       return next;
     }
 
@@ -98,12 +97,11 @@ public final class InstanceRunner implements InstanceControl {
     }
 
     private void ifCurrent(Runnable action) {
-      loop.execute(
-          () -> {
-            if (equals(feed)) { // A cancelled run may still call.
-              action.run();
-            }
-          });
+      loop.execute(() -> {
+        if (equals(feed)) { // A cancelled run may still call.
+          action.run();
+        }
+      });
     }
   }
 
@@ -158,20 +156,18 @@ public final class InstanceRunner implements InstanceControl {
     CompletableFuture<Delivery> result = new CompletableFuture<>();
     // The loop of an instance that has ended runs nothing.
     var unused =
-        closed.thenRun(
-            () ->
-                result.completeExceptionally(
-                    new UnavailableException(
-                        SubscriptionFailures.ALL_STREAMS,
-                        "subscription '%s': instance %s has stopped on its node; try again"
-                            .formatted(local.name(), number))));
-    loop.execute(
-        () -> {
-          if (!isClosed) {
-            skips.begin(state, result);
-            endBackoffForSkip();
-          }
-        });
+        closed.thenRun(() ->
+            result.completeExceptionally(
+                new UnavailableException(
+                    SubscriptionFailures.ALL_STREAMS,
+                    "subscription '%s': instance %s has stopped on its node; try again"
+                        .formatted(local.name(), number))));
+    loop.execute(() -> {
+      if (!isClosed) {
+        skips.begin(state, result);
+        endBackoffForSkip();
+      }
+    });
     return result;
   }
 
@@ -347,9 +343,8 @@ public final class InstanceRunner implements InstanceControl {
     }
     // Only Take is left. It locks previous owners out of the row, and returns their last report.
     var lastReport = local.store().take(local.name(), number, owner);
-    return lastReport.thenCompose(
-        last ->
-            local.read().thenApply(read -> new InstanceInput.Taken(DesiredState.of(local), last)));
+    return lastReport.thenCompose(last ->
+        local.read().thenApply(read -> new InstanceInput.Taken(DesiredState.of(local), last)));
   }
 
   private void follow(Effect.Follow order) {
@@ -396,13 +391,12 @@ public final class InstanceRunner implements InstanceControl {
     return local
         .store()
         .checkpoint(local.name(), number, owner, stored)
-        .<InstanceInput>thenApply(
-            isOwner -> {
-              pulseInRow = pulseId.orElse(null); // Only now is an earlier pulse gone from the row.
-              return isOwner
-                  ? new InstanceInput.Reported(report, pulseId, Duration.between(now, loop.now()))
-                  : Signal.SUPERSEDED;
-            });
+        .<InstanceInput>thenApply(isOwner -> {
+          pulseInRow = pulseId.orElse(null); // Only now is an earlier pulse gone from the row.
+          return isOwner
+              ? new InstanceInput.Reported(report, pulseId, Duration.between(now, loop.now()))
+              : Signal.SUPERSEDED;
+        });
   }
 
   private void beat(Effect.Beat beat) {
@@ -445,10 +439,9 @@ public final class InstanceRunner implements InstanceControl {
     SliceRange slices = InstanceSlices.slicesOf(number, machine.instances());
     RangeReads reads = new RangeReads(local, local.selection(local.definition()), slices);
     return EventsAhead.read(reads, offset)
-        .thenCompose(
-            events -> {
-              CompletionStage<Boolean> isOwnBuild = local.confirm(reads.selection());
-              return isOwnBuild.thenApply(isOwn -> isOwn ? Optional.of(events) : Optional.empty());
-            });
+        .thenCompose(events -> {
+          CompletionStage<Boolean> isOwnBuild = local.confirm(reads.selection());
+          return isOwnBuild.thenApply(isOwn -> isOwn ? Optional.of(events) : Optional.empty());
+        });
   }
 }

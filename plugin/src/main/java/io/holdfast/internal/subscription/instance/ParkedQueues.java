@@ -112,11 +112,10 @@ final class ParkedQueues {
   CompletionStage<List<ParkedEvent>> open() {
     addedIds.clear();
     return list()
-        .thenApply(
-            listing -> {
-              skipsUntilListing = 0;
-              return listing.orElse(List.of());
-            });
+        .thenApply(listing -> {
+          skipsUntilListing = 0;
+          return listing.orElse(List.of());
+        });
   }
 
   /**
@@ -208,22 +207,20 @@ final class ParkedQueues {
     Predicate<ParkedEvent> isEarlier =
         row -> row.version() < event.version() || row.part().orElse(0) < event.part();
     return readFirst(stream, from, event.version())
-        .thenApply(
-            first -> {
-              long removedBelow = first.map(ParkedEvent::version).orElse(event.version() + 1);
-              queue.headSet(removedBelow).clear();
-              return first.filter(isEarlier);
-            });
+        .thenApply(first -> {
+          long removedBelow = first.map(ParkedEvent::version).orElse(event.version() + 1);
+          queue.headSet(removedBelow).clear();
+          return first.filter(isEarlier);
+        });
   }
 
   /** Reads {@code from} alone at first, because that version is usually still parked. */
   private CompletionStage<Optional<ParkedEvent>> readFirst(String stream, long from, long to) {
     return rows.ofStream(stream, from, from)
-        .thenCompose(
-            found ->
-                found.isEmpty() && from < to
-                    ? rows.ofStream(stream, from + 1, to)
-                    : completedFuture(found))
+        .thenCompose(found ->
+            found.isEmpty() && from < to
+                ? rows.ofStream(stream, from + 1, to)
+                : completedFuture(found))
         .thenApply(found -> found.stream().findFirst());
   }
 }

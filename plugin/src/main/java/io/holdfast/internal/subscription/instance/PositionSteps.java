@@ -93,12 +93,11 @@ final class PositionSteps {
   /** An offset from before a restore must not be saved as one of this feed. */
   private CompletionStage<?> saveFirst(FeedOffset offset) {
     return resolve(offset)
-        .thenCompose(
-            valid -> {
-              isForeign = valid.isEmpty();
-              saved = null; // The log may have begun anew.
-              return save(valid.orElse(null));
-            });
+        .thenCompose(valid -> {
+          isForeign = valid.isEmpty();
+          saved = null; // The log may have begun anew.
+          return save(valid.orElse(null));
+        });
   }
 
   /** Saves in the background. A later poll repeats a save that has failed. */
@@ -128,14 +127,12 @@ final class PositionSteps {
         saving
             .handle((done, failure) -> offset)
             .thenCompose(local.store()::bookmark)
-            .thenCompose(
-                bookmark ->
-                    parked().thenApply(all -> new Position(slices, bookmark, byStream(all))))
-            .thenCompose(
-                position ->
-                    position.equals(saved)
-                        ? completedFuture(null)
-                        : log.save(position).thenRun(() -> saved = position))
+            .thenCompose(bookmark ->
+                parked().thenApply(all -> new Position(slices, bookmark, byStream(all))))
+            .thenCompose(position ->
+                position.equals(saved)
+                    ? completedFuture(null)
+                    : log.save(position).thenRun(() -> saved = position))
             .thenRun(() -> savedOffset = offset);
     return saving;
   }
@@ -178,55 +175,48 @@ final class PositionSteps {
         .events()
         .findOffset(offset)
         .thenApply(Optional::of)
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof RejectedException
-                    ? completedFuture(Optional.empty())
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Stages.unwrap(failure) instanceof RejectedException
+                ? completedFuture(Optional.empty())
+                : failedFuture(failure));
   }
 
   /** A row without attempts is replayed without an operator, in the order of its stream. */
   private CompletionStage<FeedOffset> queueReplays(Resumption resumption) {
     return parked()
-        .thenCompose(
-            all ->
-                Stages.oneByOne(
-                    all.stream().filter(row -> row.attempts() > 0).toList(), this::retry))
-        .thenCompose(
-            done ->
-                Stages.oneByOne(
-                    resumption.replays(),
-                    range ->
-                        Stages.oneByOne(
-                            LongStream.rangeClosed(range.fromVersion(), range.toVersion())
-                                .boxed()
-                                .toList(),
-                            version -> replay(range.streamId(), version))))
+        .thenCompose(all ->
+            Stages.oneByOne(all.stream().filter(row -> row.attempts() > 0).toList(), this::retry))
+        .thenCompose(done ->
+            Stages.oneByOne(
+                resumption.replays(),
+                range ->
+                    Stages.oneByOne(
+                        LongStream.rangeClosed(range.fromVersion(), range.toVersion())
+                            .boxed()
+                            .toList(),
+                        version -> replay(range.streamId(), version))))
         .thenApply(done -> resumption.offset());
   }
 
   private CompletionStage<Void> retry(ParkedEvent failed) {
     return rows.rowsOf(failed)
-        .thenCompose(
-            former ->
-                former.isEmpty()
-                    ? completedFuture(null)
-                    : rows.park(dueRow(failed.streamId(), failed.version(), failed.offset()))
-                        .thenCompose(done -> rows.removeRows(former)));
+        .thenCompose(former ->
+            former.isEmpty()
+                ? completedFuture(null)
+                : rows.park(dueRow(failed.streamId(), failed.version(), failed.offset()))
+                    .thenCompose(done -> rows.removeRows(former)));
   }
 
   private CompletionStage<Void> replay(String stream, long version) {
     return rows.ofStream(stream, version, version)
-        .thenCompose(
-            own ->
-                own.isEmpty()
-                    ? new Resolutions(rows).isResolved(stream, version)
-                    : completedFuture(true))
-        .thenCompose(
-            isKnown ->
-                isKnown
-                    ? completedFuture(null)
-                    : rows.park(dueRow(stream, version, FeedOffset.beginning())));
+        .thenCompose(own ->
+            own.isEmpty()
+                ? new Resolutions(rows).isResolved(stream, version)
+                : completedFuture(true))
+        .thenCompose(isKnown ->
+            isKnown
+                ? completedFuture(null)
+                : rows.park(dueRow(stream, version, FeedOffset.beginning())));
   }
 
   private ParkedEvent dueRow(String stream, long version, FeedOffset offset) {

@@ -52,12 +52,11 @@ record RetiredName(
   CompletionStage<Void> confirm() {
     return store
         .find(name)
-        .thenAccept(
-            now -> {
-              if (!now.map(Subscription::build).equals(Optional.of(retirement.text()))) {
-                throw new OvertakenException();
-              }
-            });
+        .thenAccept(now -> {
+          if (!now.map(Subscription::build).equals(Optional.of(retirement.text()))) {
+            throw new OvertakenException();
+          }
+        });
   }
 
   /** Lets a read model in SQL confirm the retirement when it changes its own rows. */
@@ -97,11 +96,8 @@ record RetiredName(
         partition ->
             store
                 .parked(name, partition)
-                .thenCompose(
-                    rows ->
-                        rows.isEmpty()
-                            ? completedFuture(null)
-                            : guard.ifStillRetired(rows, action)));
+                .thenCompose(rows ->
+                    rows.isEmpty() ? completedFuture(null) : guard.ifStillRetired(rows, action)));
   }
 
   private <T> CompletionStage<Void> ifStillRetired(
@@ -115,11 +111,9 @@ record RetiredName(
   CompletionStage<Void> clear() {
     return store
         .owners(name)
-        .thenCompose(
-            owners ->
-                ifStillRetired(
-                    owners.entrySet(),
-                    one -> store.removeInstance(name, one.getKey(), one.getValue())))
+        .thenCompose(owners ->
+            ifStillRetired(
+                owners.entrySet(), one -> store.removeInstance(name, one.getKey(), one.getValue())))
         .thenCompose(removed -> eachParked(this, event -> store.removeParked(name, event)));
   }
 }

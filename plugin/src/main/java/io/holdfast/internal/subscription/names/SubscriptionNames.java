@@ -71,17 +71,16 @@ public record SubscriptionNames(
   private CompletionStage<Void> continueDeletion(String name) {
     return store
         .find(name)
-        .thenCompose(
-            found -> {
-              RetiredName retired = found.flatMap(row -> ifRetired(name, row)).orElse(null);
-              if (retired == null) {
-                return beginDeletion(name, found, found.map(Subscription::build));
-              } else if (retired.retirement().stage() == Stage.DELETING) {
-                requireLedger(name, Optional.ofNullable(retired.retirement().build()));
-                return finishDeletion(retired);
-              }
-              return findPartner(retired).thenCompose(partner -> deleteIfRenamed(retired, partner));
-            });
+        .thenCompose(found -> {
+          RetiredName retired = found.flatMap(row -> ifRetired(name, row)).orElse(null);
+          if (retired == null) {
+            return beginDeletion(name, found, found.map(Subscription::build));
+          } else if (retired.retirement().stage() == Stage.DELETING) {
+            requireLedger(name, Optional.ofNullable(retired.retirement().build()));
+            return finishDeletion(retired);
+          }
+          return findPartner(retired).thenCompose(partner -> deleteIfRenamed(retired, partner));
+        });
   }
 
   /** Deletes a name that a renaming has left behind. Refuses while that renaming is unfinished. */
@@ -110,11 +109,10 @@ public record SubscriptionNames(
     // The query only tests the SQL database: if that fails, the subscription stays in service.
     var sqlTest = ledger.map(sql -> sql.has(name)).orElse(completedFuture(false));
     return sqlTest
-        .thenCompose(
-            answered ->
-                found.isPresent()
-                    ? store.setBuild(name, row.build(), retirement.text())
-                    : store.insert(name, row.withBuild(retirement.text())))
+        .thenCompose(answered ->
+            found.isPresent()
+                ? store.setBuild(name, row.build(), retirement.text())
+                : store.insert(name, row.withBuild(retirement.text())))
         .thenCompose(isRetired -> isRetired ? finishDeletion(old) : continueDeletion(name));
   }
 
@@ -141,35 +139,31 @@ public record SubscriptionNames(
   private CompletionStage<Void> continueRenaming(String from, String to) {
     return store
         .find(from)
-        .thenCompose(
-            found -> {
-              Subscription row = found.orElseThrow(() -> rejected(from, "it does not exist"));
-              RetiredName old = ifRetired(from, row).orElse(null);
-              if (old == null) {
-                return beginRenaming(from, row, to).thenCompose(done -> continueRenaming(from, to));
-              } else if (!old.retirement().other().equals(to)
-                  || old.retirement().stage() == Stage.ARRIVING) {
-                // A deletion or another renaming has the name.
-                throw rejected(from, old.retirement().explanation());
-              }
-              return old.retirement().stage() == Stage.LEAVING
-                  ? ignoreOvertaken(reserveAndTransfer(old, to))
-                      .thenCompose(done -> continueRenaming(from, to))
-                  : finishRenaming(old);
-            });
+        .thenCompose(found -> {
+          Subscription row = found.orElseThrow(() -> rejected(from, "it does not exist"));
+          RetiredName old = ifRetired(from, row).orElse(null);
+          if (old == null) {
+            return beginRenaming(from, row, to).thenCompose(done -> continueRenaming(from, to));
+          } else if (!old.retirement().other().equals(to)
+              || old.retirement().stage() == Stage.ARRIVING) {
+            // A deletion or another renaming has the name.
+            throw rejected(from, old.retirement().explanation());
+          }
+          return old.retirement().stage() == Stage.LEAVING
+              ? ignoreOvertaken(reserveAndTransfer(old, to))
+                  .thenCompose(done -> continueRenaming(from, to))
+              : finishRenaming(old);
+        });
   }
 
   private CompletionStage<?> beginRenaming(String from, Subscription row, String to) {
     requireLedger(from, Optional.ofNullable(row.build()));
     Retirement retirement = Retirement.first(Stage.LEAVING, ids.get(), to, row.build());
     return obstacle(from, row, to)
-        .thenCompose(
-            reason ->
-                reason.isEmpty()
-                    ? store
-                        .setBuild(from, row.build(), retirement.text())
-                        .thenAccept(isRetired -> {})
-                    : store.find(from).thenAccept(now -> rejectUnmarked(from, now, reason.get())));
+        .thenCompose(reason ->
+            reason.isEmpty()
+                ? store.setBuild(from, row.build(), retirement.text()).thenAccept(isRetired -> {})
+                : store.find(from).thenAccept(now -> rejectUnmarked(from, now, reason.get())));
   }
 
   /**
@@ -241,9 +235,8 @@ public record SubscriptionNames(
   private CompletionStage<Void> copyOffsets(RetiredName old, RetiredName next) {
     List<Integer> rowNrs =
         IntStream.range(0, next.row().instances())
-            .flatMap(
-                instance ->
-                    IntStream.of(instance, SubscriptionInstancesKeys.erasureReport(instance)))
+            .flatMap(instance ->
+                IntStream.of(instance, SubscriptionInstancesKeys.erasureReport(instance)))
             .boxed()
             .toList();
     return store
@@ -266,9 +259,8 @@ public record SubscriptionNames(
       RetiredName old, RetiredName next, int nr, @Nullable UUID nextOwner) {
     return store
         .take(old.name(), nr, ids.get())
-        .thenCompose(
-            row ->
-                row.isEmpty() ? completedFuture(null) : storeCopy(next, nr, nextOwner, row.get()));
+        .thenCompose(row ->
+            row.isEmpty() ? completedFuture(null) : storeCopy(next, nr, nextOwner, row.get()));
   }
 
   /** Writes only if the new row still has this owner. If not, another caller has made the copy. */
@@ -306,10 +298,8 @@ public record SubscriptionNames(
 
   private CompletionStage<Void> finishRenaming(RetiredName old) {
     return findPartner(old)
-        .thenCompose(
-            next ->
-                next.map(own -> activateOrRemove(own, old.retirement()))
-                    .orElse(completedFuture(null)))
+        .thenCompose(next ->
+            next.map(own -> activateOrRemove(own, old.retirement())).orElse(completedFuture(null)))
         .thenCompose(released -> ignoreOvertaken(old.clear()));
   }
 
@@ -330,11 +320,10 @@ public record SubscriptionNames(
     String name = one.retirement().other();
     return store
         .find(name)
-        .thenApply(
-            found ->
-                found
-                    .flatMap(row -> ifRetired(name, row))
-                    .filter(other -> other.retirement().token().equals(one.retirement().token())));
+        .thenApply(found ->
+            found
+                .flatMap(row -> ifRetired(name, row))
+                .filter(other -> other.retirement().token().equals(one.retirement().token())));
   }
 
   private Optional<RetiredName> ifRetired(String name, Subscription row) {
@@ -352,11 +341,10 @@ public record SubscriptionNames(
   }
 
   private static CompletionStage<Void> ignoreOvertaken(CompletionStage<Void> stage) {
-    return stage.exceptionallyCompose(
-        failure ->
-            Stages.unwrap(failure) instanceof OvertakenException
-                ? completedFuture(null)
-                : failedFuture(failure));
+    return stage.exceptionallyCompose(failure ->
+        Stages.unwrap(failure) instanceof OvertakenException
+            ? completedFuture(null)
+            : failedFuture(failure));
   }
 
   public static RejectedException rejected(String name, String reason) {

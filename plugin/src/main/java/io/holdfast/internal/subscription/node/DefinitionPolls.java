@@ -60,12 +60,9 @@ public final class DefinitionPolls {
       completedStage(names)
           .thenCompose(store::readEach)
           .exceptionally(failure -> Map.of())
-          .thenAccept(
-              found ->
-                  names.forEach(
-                      name ->
-                          requireNonNull(due.get(name))
-                              .complete(Optional.ofNullable(found.get(name)))));
+          .thenAccept(found ->
+              names.forEach(name ->
+                  requireNonNull(due.get(name)).complete(Optional.ofNullable(found.get(name)))));
     }
   }
 }

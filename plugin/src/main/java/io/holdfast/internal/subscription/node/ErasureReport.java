@@ -32,9 +32,8 @@ public record ErasureReport(SubscriptionStore store, String name, int instance) 
 
   /** In another generation, the instance had other streams, or the handler other data. */
   private static Optional<Cursor> cursorIn(Optional<Progress> found, UUID generation) {
-    return found.map(
-        report ->
-            report.generation().equals(generation) ? Cursor.parse(report.state()) : Cursor.NONE);
+    return found.map(report ->
+        report.generation().equals(generation) ? Cursor.parse(report.state()) : Cursor.NONE);
   }
 
   /** Stores the cursor in place of a report's state. Returns false if the row has another owner. */

@@ -95,14 +95,13 @@ public final class LocalSubscription {
   private CompletionStage<Subscription> readOrCloseIfRetired() {
     return store()
         .read(name())
-        .whenComplete(
-            (found, failure) -> {
-              if (failure != null
-                  && Stages.unwrap(failure) instanceof RetiredException reason
-                  && retired.complete(String.valueOf(reason.getMessage()))) {
-                close();
-              }
-            });
+        .whenComplete((found, failure) -> {
+          if (failure != null
+              && Stages.unwrap(failure) instanceof RetiredException reason
+              && retired.complete(String.valueOf(reason.getMessage()))) {
+            close();
+          }
+        });
   }
 
   /** Completes with the reason when a read finds the subscription deleted or renamed. */
@@ -201,9 +200,8 @@ public final class LocalSubscription {
   public CompletionStage<Subscription> nextPoll() {
     return node.polls()
         .next(name())
-        .thenCompose(
-            polled ->
-                polled.equals(Optional.of(definition())) ? completedFuture(definition()) : read());
+        .thenCompose(polled ->
+            polled.equals(Optional.of(definition())) ? completedFuture(definition()) : read());
   }
 
   /**
@@ -240,12 +238,11 @@ public final class LocalSubscription {
   /** The offset at which an instance has ended for the handover that the definition asks for. */
   public CompletionStage<Optional<FeedOffset>> finalOffset(Subscription old, int instance) {
     return report(instance)
-        .thenApply(
-            found ->
-                found
-                    .filter(last -> last.generation().equals(old.generation()))
-                    .filter(last -> last.state().equals(Progress.HANDED_OVER))
-                    .map(Progress::offset));
+        .thenApply(found ->
+            found
+                .filter(last -> last.generation().equals(old.generation()))
+                .filter(last -> last.state().equals(Progress.HANDED_OVER))
+                .map(Progress::offset));
   }
 
   public ParkedRows parked(Subscription row) {

@@ -41,11 +41,10 @@ public record RangeReads(LocalSubscription local, Selection selection, SliceRang
   private CompletionStage<Optional<List<List<Delivery>>>> usable(List<List<Delivery>> events) {
     return selection
         .sortAll(events)
-        .thenCompose(
-            sorted ->
-                local
-                    .confirm(selection)
-                    .thenApply(mayRun -> mayRun ? Optional.of(sorted) : Optional.empty()));
+        .thenCompose(sorted ->
+            local
+                .confirm(selection)
+                .thenApply(mayRun -> mayRun ? Optional.of(sorted) : Optional.empty()));
   }
 
   /** Reads the events after an offset that are stored now, for as long as the reader says true. */

@@ -30,12 +30,11 @@ public record Resolutions(ParkedRows rows) {
   /** Removes an event, if it is parked. */
   public CompletionStage<Void> discard(ParkedEvent event, DiscardMeaning meaning) {
     return rows.rowsOf(event)
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? completedFuture(null)
-                    : store(event, attemptsOf(meaning), "discarded")
-                        .thenCompose(done -> rows.removeRows(found)));
+        .thenCompose(found ->
+            found.isEmpty()
+                ? completedFuture(null)
+                : store(event, attemptsOf(meaning), "discarded")
+                    .thenCompose(done -> rows.removeRows(found)));
   }
 
   private static int attemptsOf(DiscardMeaning meaning) {
@@ -50,11 +49,10 @@ public record Resolutions(ParkedRows rows) {
    */
   public CompletionStage<Optional<DiscardMeaning>> meaningOf(String stream, long version) {
     return ofStream(stream, version, version)
-        .thenApply(
-            found ->
-                found.stream()
-                    .max(Comparator.comparing(ParkedEvent::parkedAt))
-                    .flatMap(Resolutions::meaningIn));
+        .thenApply(found ->
+            found.stream()
+                .max(Comparator.comparing(ParkedEvent::parkedAt))
+                .flatMap(Resolutions::meaningIn));
   }
 
   private static Optional<DiscardMeaning> meaningIn(ParkedEvent resolution) {

@@ -69,9 +69,8 @@ public sealed interface WaitReason {
         ? completedFuture(Optional.of(new Failed(row.attempts(), row.error())))
         : selection
             .hasDeferred(row)
-            .thenApply(
-                isNewer ->
-                    isNewer ? Optional.of(new NewerBuild(selection.reason())) : Optional.empty());
+            .thenApply(isNewer ->
+                isNewer ? Optional.of(new NewerBuild(selection.reason())) : Optional.empty());
   }
 
   /** The queues that {@linkplain #endsByItself move on}. Without order, each row is a queue. */
@@ -87,12 +86,11 @@ public sealed interface WaitReason {
             queues.values(),
             queue ->
                 ofFirst(queue.get(0), selection)
-                    .thenAccept(
-                        reason -> {
-                          if (endsByItself(reason)) {
-                            due.add(queue);
-                          }
-                        }))
+                    .thenAccept(reason -> {
+                      if (endsByItself(reason)) {
+                        due.add(queue);
+                      }
+                    }))
         .thenApply(done -> due);
   }
 }

@@ -39,14 +39,13 @@ record InstanceReports(
                     .progress(nodes.name(), instance)
                     .thenCompose(reported -> withCounts(instance, reported))
                     .thenAccept(report -> reports.put(instance, report)))
-        .thenApply(
-            done ->
-                new Overview(
-                    nodes.name(),
-                    definition.paused(),
-                    SubscriptionChanges.isReadModel(definition),
-                    retired,
-                    List.copyOf(reports.values())));
+        .thenApply(done ->
+            new Overview(
+                nodes.name(),
+                definition.paused(),
+                SubscriptionChanges.isReadModel(definition),
+                retired,
+                List.copyOf(reports.values())));
   }
 
   /** Adds to an instance's last report the numbers of its following and its parked events. */
@@ -55,14 +54,13 @@ record InstanceReports(
     Optional<Progress> running = reported.filter(nodes::isRunning);
     return feed.countAfter(InstanceSlices.slicesOf(instance, definition.instances()), offset)
         // The states must be visible also when nobody can count.
-        .handle(
-            (following, failure) ->
-                new InstanceReport.Counted(
-                    following,
-                    failure == null
-                        ? null
-                        : "the tool could not count the events after its offset: "
-                            + Stages.unwrap(failure).getMessage()))
+        .handle((following, failure) ->
+            new InstanceReport.Counted(
+                following,
+                failure == null
+                    ? null
+                    : "the tool could not count the events after its offset: "
+                        + Stages.unwrap(failure).getMessage()))
         .thenCombine(
             countsParked
                 ? new ParkedRows(nodes.store(), nodes.name(), definition).count(instance)

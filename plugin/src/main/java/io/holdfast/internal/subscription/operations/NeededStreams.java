@@ -89,26 +89,24 @@ public final class NeededStreams {
             instance -> addUnhandled(name, row, instance, filters))
         .thenCompose(done -> new ParkedRows(store, name, row).withRetried())
         .thenAccept(parked -> parked.forEach(event -> add(event.streamId(), name)))
-        .exceptionally(
-            failure -> {
-              LOG.warn(
-                  "Subscription '{}' may need any stream of its filter, because its pending events cannot be read: {}",
-                  name,
-                  Stages.unwrap(failure).toString());
-              filters.forEach(filter -> selectedBy(filter).forEach(id -> add(id, name)));
-              return null;
-            });
+        .exceptionally(failure -> {
+          LOG.warn(
+              "Subscription '{}' may need any stream of its filter, because its pending events cannot be read: {}",
+              name,
+              Stages.unwrap(failure).toString());
+          filters.forEach(filter -> selectedBy(filter).forEach(id -> add(id, name)));
+          return null;
+        });
   }
 
   /** A build that was rolled back gets its events when it returns. */
   private static List<FeedFilter> filtersOf(Subscription row) {
     List<FeedFilter> filters = new ArrayList<>();
     Build.Stored.in(row)
-        .ifPresent(
-            stored -> {
-              filters.add(stored.build().ofStoredEvents());
-              stored.lineage().awaited().forEach(build -> filters.add(build.ofStoredEvents()));
-            });
+        .ifPresent(stored -> {
+          filters.add(stored.build().ofStoredEvents());
+          stored.lineage().awaited().forEach(build -> filters.add(build.ofStoredEvents()));
+        });
     return filters.isEmpty() ? List.of(FeedFilter.all()) : List.copyOf(filters);
   }
 

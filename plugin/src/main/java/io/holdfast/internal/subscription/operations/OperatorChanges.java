@@ -45,10 +45,8 @@ record OperatorChanges(
   CompletionStage<ChangeResult> pause() {
     return changes()
         .setPaused(true)
-        .thenCompose(
-            now ->
-                nodes.awaitFollowed(
-                    now, "paused", (number, report) -> shows(report, State.PAUSED)));
+        .thenCompose(now ->
+            nodes.awaitFollowed(now, "paused", (number, report) -> shows(report, State.PAUSED)));
   }
 
   /** A resume accepts the restore of a SQL database only if a node has seen that restore before. */
@@ -90,14 +88,13 @@ record OperatorChanges(
         .interrupt()
         .thenCompose(
             done -> nodes.awaitFollowed(before, "interrupted", (number, report) -> Evidence.NONE))
-        .thenApply(
-            outcome ->
-                outcome.isSeen()
-                    ? outcome
-                    : new ChangeResult(
-                        false,
-                        "Not all instances of subscription '%s' are running. Those that run are interrupted."
-                            .formatted(nodes.name())));
+        .thenApply(outcome ->
+            outcome.isSeen()
+                ? outcome
+                : new ChangeResult(
+                    false,
+                    "Not all instances of subscription '%s' are running. Those that run are interrupted."
+                        .formatted(nodes.name())));
   }
 
   /** The effect shows in the parked events: none waits for the newer build any more. */
@@ -109,20 +106,18 @@ record OperatorChanges(
     }
     ParkedRows rows = new ParkedRows(nodes.store(), nodes.name(), before);
     return accepted
-        .thenCompose(
-            done ->
-                nodes.afterChange(
-                    () -> rows.all().thenApply(OperatorChanges::waitingStreams),
-                    streams -> streams == 0))
-        .thenApply(
-            streams -> {
-              if (streams > 0) {
-                throw nodes.unconfirmed(
-                    "%s streams still have events that are parked for the newer build. See holdfast parked list"
-                        .formatted(streams));
-              }
-              return nodes.seen("rolled back");
-            });
+        .thenCompose(done ->
+            nodes.afterChange(
+                () -> rows.all().thenApply(OperatorChanges::waitingStreams),
+                streams -> streams == 0))
+        .thenApply(streams -> {
+          if (streams > 0) {
+            throw nodes.unconfirmed(
+                "%s streams still have events that are parked for the newer build. See holdfast parked list"
+                    .formatted(streams));
+          }
+          return nodes.seen("rolled back");
+        });
   }
 
   /** Counts the streams whose first parked event has not failed. */
@@ -135,13 +130,12 @@ record OperatorChanges(
   CompletionStage<ChangeResult> rescale(int instances) {
     return changes()
         .requestInstances(before, instances)
-        .thenCompose(
-            done ->
-                running.isEmpty()
-                    ? completedFuture(nodes.stored("rescaled", "no instance is running"))
-                    : changes()
-                        .awaitInstances(before, instances, nodes.timeout(), () -> false)
-                        .thenApply(over -> nodes.seen("rescaled")));
+        .thenCompose(done ->
+            running.isEmpty()
+                ? completedFuture(nodes.stored("rescaled", "no instance is running"))
+                : changes()
+                    .awaitInstances(before, instances, nodes.timeout(), () -> false)
+                    .thenApply(over -> nodes.seen("rescaled")));
   }
 
   CompletionStage<ChangeResult> reset(FeedOffset to, boolean isForced) {
@@ -149,11 +143,10 @@ record OperatorChanges(
         SubscriptionChanges.handlerStoresOffsets(before)
             ? hasNoPlaceInFeed()
             : completedFuture(false);
-    return movesOnlyBeginning.thenCompose(
-        only ->
-            only
-                ? changes().moveBeginning(before, to, isForced).thenApply(now -> beginningMoved())
-                : changes().reset(before, to, isForced).thenCompose(this::awaitReset));
+    return movesOnlyBeginning.thenCompose(only ->
+        only
+            ? changes().moveBeginning(before, to, isForced).thenApply(now -> beginningMoved())
+            : changes().reset(before, to, isForced).thenCompose(this::awaitReset));
   }
 
   /**
@@ -164,19 +157,18 @@ record OperatorChanges(
   private CompletionStage<Boolean> hasNoPlaceInFeed() {
     return nodes
         .reports(before)
-        .thenCompose(
-            reports -> {
-              List<FeedOffset> offsets =
-                  IntStream.range(0, reports.size())
-                      .mapToObj(i -> before.offsetOf(i, reports.get(i)))
-                      .toList();
-              boolean isUnused =
-                  running.isEmpty()
-                      && IntStream.range(0, offsets.size())
-                          .allMatch(i -> offsets.get(i).equals(before.beginningOf(i)));
-              return Stages.results(offsets, feed::isForeign)
-                  .thenApply(foreign -> isUnused || foreign.contains(true));
-            });
+        .thenCompose(reports -> {
+          List<FeedOffset> offsets =
+              IntStream.range(0, reports.size())
+                  .mapToObj(i -> before.offsetOf(i, reports.get(i)))
+                  .toList();
+          boolean isUnused =
+              running.isEmpty()
+                  && IntStream.range(0, offsets.size())
+                      .allMatch(i -> offsets.get(i).equals(before.beginningOf(i)));
+          return Stages.results(offsets, feed::isForeign)
+              .thenApply(foreign -> isUnused || foreign.contains(true));
+        });
   }
 
   private ChangeResult beginningMoved() {
@@ -197,14 +189,13 @@ record OperatorChanges(
             "reset",
             (number, report) ->
                 report.generation().equals(now.generation()) ? Evidence.FOLLOWED : Evidence.NOT_YET)
-        .thenApply(
-            outcome ->
-                hasCurrentNode()
-                    ? outcome
-                    : new ChangeResult(
-                        false,
-                        outcome.text()
-                            + " That has no effect if its handler stores its own offsets, which its nodes' release does not record."));
+        .thenApply(outcome ->
+            hasCurrentNode()
+                ? outcome
+                : new ChangeResult(
+                    false,
+                    outcome.text()
+                        + " That has no effect if its handler stores its own offsets, which its nodes' release does not record."));
   }
 
   CompletionStage<ChangeResult> rebuild(Optional<FeedOffset> from, List<String> emptied) {
@@ -212,12 +203,11 @@ record OperatorChanges(
     Request request = new Request.Rebuild(from.map(FeedOffset::toString).orElse(null), emptied);
     return nodes
         .ask(request, Object.class)
-        .thenApply(
-            committed ->
-                new ChangeResult(
-                    true,
-                    "Read model '%s' begins again%s. Its tables are incomplete until it has caught up."
-                        .formatted(nodes.name(), before.paused() ? " when you resume it" : "")));
+        .thenApply(committed ->
+            new ChangeResult(
+                true,
+                "Read model '%s' begins again%s. Its tables are incomplete until it has caught up."
+                    .formatted(nodes.name(), before.paused() ? " when you resume it" : "")));
   }
 
   CompletionStage<Skipped> skip(OptionalInt chosen) {

@@ -49,8 +49,7 @@ record OperatorFeed(
 
   CompletionStage<Boolean> isForeign(FeedOffset offset) {
     return find.apply(offset)
-        .handle(
-            (found, failure) ->
-                failure != null && Stages.unwrap(failure) instanceof ForeignOffsetException);
+        .handle((found, failure) ->
+            failure != null && Stages.unwrap(failure) instanceof ForeignOffsetException);
   }
 }

@@ -39,11 +39,10 @@ public record ParkedChoice(boolean all, List<Event> events) {
   public List<ParkedEvent> among(List<ParkedEvent> parked) {
     Set<Event> chosen = Set.copyOf(events);
     return parked.stream()
-        .filter(
-            row ->
-                all
-                    || chosen.contains(new Event(row.streamId(), null))
-                    || chosen.contains(new Event(row.streamId(), row.version())))
+        .filter(row ->
+            all
+                || chosen.contains(new Event(row.streamId(), null))
+                || chosen.contains(new Event(row.streamId(), row.version())))
         .toList();
   }
 }

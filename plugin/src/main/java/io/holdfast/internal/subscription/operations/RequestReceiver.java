@@ -70,20 +70,15 @@ public final class RequestReceiver {
       RequestRow row = offered.toRow(offer);
       write(number, found.orElseThrow(), row)
           .thenCompose(written -> awaitChange(number, row))
-          .thenAccept(
-              next -> {
-                if (next.flatMap(StoredRequest::in).equals(Optional.of(offered.accepted()))) {
-                  carryOut(offered)
-                      .thenAccept(
-                          answer ->
-                              write(
-                                  number,
-                                  next.orElseThrow(),
-                                  answer.toRow(local.node().ids().get())));
-                } else if (next.equals(Optional.of(row))) {
-                  local.store().removeInstance(local.name(), number, offer);
-                }
-              });
+          .thenAccept(next -> {
+            if (next.flatMap(StoredRequest::in).equals(Optional.of(offered.accepted()))) {
+              carryOut(offered)
+                  .thenAccept(answer ->
+                      write(number, next.orElseThrow(), answer.toRow(local.node().ids().get())));
+            } else if (next.equals(Optional.of(row))) {
+              local.store().removeInstance(local.name(), number, offer);
+            }
+          });
     }
   }
 
@@ -102,13 +97,12 @@ public final class RequestReceiver {
         stored.request().getClass().getSimpleName());
     return completedFuture(stored.request())
         .thenCompose(work::carryOut)
-        .handle(
-            (result, failure) ->
-                failure == null
-                    ? stored.done(result)
-                    : stored.failed(
-                        SubscriptionFailures.of(
-                            local.name(), Stages.unwrap(failure), /* isChange= */ true)));
+        .handle((result, failure) ->
+            failure == null
+                ? stored.done(result)
+                : stored.failed(
+                    SubscriptionFailures.of(
+                        local.name(), Stages.unwrap(failure), /* isChange= */ true)));
   }
 
   private CompletionStage<Optional<RequestRow>> read(int number) {

@@ -52,22 +52,18 @@ final class RequestSender {
     return new Polling(clocks, StoredRequest.PAUSES, timeout, Runnable::run)
         .until(clocks.now(), this::step, isAnswered -> isAnswered)
         .thenCompose(ended -> removeRow())
-        .thenApply(
-            removed ->
-                Optional.ofNullable(answer)
-                    .orElseThrow(() -> unanswered(timeout))
-                    .result(resultType));
+        .thenApply(removed ->
+            Optional.ofNullable(answer).orElseThrow(() -> unanswered(timeout)).result(resultType));
   }
 
   private CompletionStage<Boolean> step() {
     return store
         .request(name, number)
         .thenCompose(found -> found.map(this::respondTo).orElseGet(this::ask))
-        .handle(
-            (done, failure) -> {
-              lastFailure = failure;
-              return answer != null;
-            });
+        .handle((done, failure) -> {
+          lastFailure = failure;
+          return answer != null;
+        });
   }
 
   private CompletionStage<Boolean> ask() {
@@ -117,12 +113,11 @@ final class RequestSender {
   private CompletionStage<Void> removeRow() {
     return store
         .request(name, number)
-        .thenCompose(
-            found ->
-                found
-                    .filter(row -> ownIn(row).isPresent())
-                    .map(row -> store.removeInstance(name, number, row.token()))
-                    .orElse(completedFuture(null)))
+        .thenCompose(found ->
+            found
+                .filter(row -> ownIn(row).isPresent())
+                .map(row -> store.removeInstance(name, number, row.token()))
+                .orElse(completedFuture(null)))
         .exceptionally(failure -> null);
   }
 

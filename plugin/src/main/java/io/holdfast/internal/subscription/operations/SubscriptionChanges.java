@@ -105,10 +105,9 @@ public record SubscriptionChanges(SubscriptionStore store, Clocks clocks, String
     }
     Build.Stored.in(before)
         .map(stored -> stored.build().slices())
-        .ifPresent(
-            slices ->
-                EventConsumer.requireSlices(
-                    name, FeedFilter.all().slices(slices.min(), slices.max()), instances));
+        .ifPresent(slices ->
+            EventConsumer.requireSlices(
+                name, FeedFilter.all().slices(slices.min(), slices.max()), instances));
     return store.requestInstances(name, instances);
   }
 
@@ -119,26 +118,24 @@ public record SubscriptionChanges(SubscriptionStore store, Clocks clocks, String
         () ->
             store
                 .read(name)
-                .handle(
-                    (row, failure) ->
-                        Optional.ofNullable(row).filter(now -> now.nextInstances() != instances));
+                .handle((row, failure) ->
+                    Optional.ofNullable(row).filter(now -> now.nextInstances() != instances));
     return new Polling(clocks, PAUSES, timeout, Runnable::run)
         .until(clocks.now(), ifOver, over -> over.isPresent() || givesUp.getAsBoolean())
-        .thenAccept(
-            over -> {
-              if (over.isEmpty()) {
-                throw new UnknownOutcomeException(
-                    SubscriptionFailures.ALL_STREAMS,
-                    "subscription '%s' has not changed to %s instances yet. It does so when each instance has finished its current event; see status() or holdfast subscriptions list"
-                        .formatted(name, instances),
-                    new TimeoutException());
-              } else if (instances != before.instances()
-                  && over.get().generation().equals(before.generation())) {
-                throw new IllegalArgumentException(
-                    "its handler does not allow %s instances, so it keeps %s. The log of its nodes says why"
-                        .formatted(instances, before.instances()));
-              }
-            });
+        .thenAccept(over -> {
+          if (over.isEmpty()) {
+            throw new UnknownOutcomeException(
+                SubscriptionFailures.ALL_STREAMS,
+                "subscription '%s' has not changed to %s instances yet. It does so when each instance has finished its current event; see status() or holdfast subscriptions list"
+                    .formatted(name, instances),
+                new TimeoutException());
+          } else if (instances != before.instances()
+              && over.get().generation().equals(before.generation())) {
+            throw new IllegalArgumentException(
+                "its handler does not allow %s instances, so it keeps %s. The log of its nodes says why"
+                    .formatted(instances, before.instances()));
+          }
+        });
   }
 
   /** Goes backwards through a listing, because nodes replay the events behind a discarded one. */

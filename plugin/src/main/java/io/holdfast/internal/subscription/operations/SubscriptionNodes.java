@@ -83,17 +83,15 @@ public record SubscriptionNodes(
   /** The reports of the instances that run, by their numbers. */
   CompletionStage<SortedMap<Integer, Progress>> running(Subscription definition) {
     return reports(definition)
-        .thenApply(
-            all -> {
-              SortedMap<Integer, Progress> running = new TreeMap<>();
-              IntStream.range(0, all.size())
-                  .forEach(
-                      number ->
-                          all.get(number)
-                              .filter(this::isRunning)
-                              .ifPresent(report -> running.put(number, report)));
-              return running;
-            });
+        .thenApply(all -> {
+          SortedMap<Integer, Progress> running = new TreeMap<>();
+          IntStream.range(0, all.size())
+              .forEach(number ->
+                  all.get(number)
+                      .filter(this::isRunning)
+                      .ifPresent(report -> running.put(number, report)));
+          return running;
+        });
   }
 
   /**
@@ -107,26 +105,22 @@ public record SubscriptionNodes(
     return afterChange(
             () ->
                 running(definition)
-                    .thenCompose(
-                        running ->
-                            addFollowers(running, evidence, followed).thenApply(done -> running)),
+                    .thenCompose(running ->
+                        addFollowers(running, evidence, followed).thenApply(done -> running)),
             running -> followed.containsAll(running.keySet()))
-        .thenApply(
-            running -> {
-              running.forEach(
-                  (number, report) -> {
-                    if (!followed.contains(number)) {
-                      throw unconfirmed(number, report);
-                    }
-                  });
-              return followed.size() == definition.instances()
-                  ? seen(change)
-                  : stored(
-                      change,
-                      "%s of its %s instances are not running"
-                          .formatted(
-                              definition.instances() - followed.size(), definition.instances()));
-            });
+        .thenApply(running -> {
+          running.forEach((number, report) -> {
+            if (!followed.contains(number)) {
+              throw unconfirmed(number, report);
+            }
+          });
+          return followed.size() == definition.instances()
+              ? seen(change)
+              : stored(
+                  change,
+                  "%s of its %s instances are not running"
+                      .formatted(definition.instances() - followed.size(), definition.instances()));
+        });
   }
 
   private CompletionStage<Void> addFollowers(
@@ -134,15 +128,14 @@ public record SubscriptionNodes(
       BiFunction<Integer, Progress, Evidence> evidence,
       Set<Integer> followed) {
     List<Integer> unclear = new ArrayList<>();
-    running.forEach(
-        (number, report) -> {
-          Evidence found = evidence.apply(number, report);
-          if (found == Evidence.FOLLOWED) {
-            followed.add(number);
-          } else if (found == Evidence.NONE && !followed.contains(number)) {
-            unclear.add(number);
-          }
-        });
+    running.forEach((number, report) -> {
+      Evidence found = evidence.apply(number, report);
+      if (found == Evidence.FOLLOWED) {
+        followed.add(number);
+      } else if (found == Evidence.NONE && !followed.contains(number)) {
+        unclear.add(number);
+      }
+    });
     return unclear.isEmpty()
         ? completedFuture(null)
         : askBriefly(new Request.Acknowledge(unclear), Integer[].class)

@@ -115,15 +115,13 @@ public final class SubscriptionOperations {
         /* isChange= */ false,
         store
             .findAll()
-            .thenCompose(
-                rows ->
-                    Stages.oneByOne(
-                        rows.entrySet(),
-                        row ->
-                            new InstanceReports(
-                                    nodes(row.getKey()), feed, row.getValue(), countsParked)
-                                .read()
-                                .thenAccept(all::add)))
+            .thenCompose(rows ->
+                Stages.oneByOne(
+                    rows.entrySet(),
+                    row ->
+                        new InstanceReports(nodes(row.getKey()), feed, row.getValue(), countsParked)
+                            .read()
+                            .thenAccept(all::add)))
             .thenApply(done -> all));
   }
 
@@ -228,13 +226,12 @@ public final class SubscriptionOperations {
         isChange,
         store
             .find(name)
-            .thenCompose(
-                found -> {
-                  if (found.isEmpty()) {
-                    throw new IllegalArgumentException("it does not exist");
-                  }
-                  return operation.apply(Retirement.requireInService(found));
-                }));
+            .thenCompose(found -> {
+              if (found.isEmpty()) {
+                throw new IllegalArgumentException("it does not exist");
+              }
+              return operation.apply(Retirement.requireInService(found));
+            }));
   }
 
   private static <T> CompletionStage<T> translated(

@@ -69,11 +69,10 @@ final class HandlerReplay {
   CompletionStage<Void> withOffset() {
     return transactions
         .queued(instance, () -> ifDue(stored -> commit(stored, MAX_RACES)))
-        .thenCompose(
-            done ->
-                needsResolution
-                    ? completedFuture(null)
-                    : asOutage(rows.resolutions().remove(event.streamId(), event.version())));
+        .thenCompose(done ->
+            needsResolution
+                ? completedFuture(null)
+                : asOutage(rows.resolutions().remove(event.streamId(), event.version())));
   }
 
   /**
@@ -81,14 +80,13 @@ final class HandlerReplay {
    * unnamed event needs one, too: {@link UnnamedRows} may be naming it.
    */
   CompletionStage<Void> withoutOffset() {
-    return ifDue(
-        stored -> {
-          CompletionStage<Void> applied =
-              parts.isEmpty()
-                  ? completedFuture(null)
-                  : transactions.handle(instance, parts, Optional.empty());
-          return applied.thenCompose(done -> asOutage(rows.resolutions().addReplayed(event)));
-        });
+    return ifDue(stored -> {
+      CompletionStage<Void> applied =
+          parts.isEmpty()
+              ? completedFuture(null)
+              : transactions.handle(instance, parts, Optional.empty());
+      return applied.thenCompose(done -> asOutage(rows.resolutions().addReplayed(event)));
+    });
   }
 
   /** Empty during or after a rescale: the offset is for another number of instances. */
@@ -127,11 +125,10 @@ final class HandlerReplay {
   private CompletionStage<Void> retryIfOffsetMoved(
       Optional<String> before, Throwable failure, int racesLeft) {
     return asOutage(transactions.readStored(instance))
-        .thenCompose(
-            now ->
-                now.equals(before)
-                    ? failedFuture(failure)
-                    : ifDue(stored -> commit(stored, racesLeft)));
+        .thenCompose(now ->
+            now.equals(before)
+                ? failedFuture(failure)
+                : ifDue(stored -> commit(stored, racesLeft)));
   }
 
   /**
@@ -140,37 +137,30 @@ final class HandlerReplay {
    */
   private CompletionStage<Void> ifDue(Function<Optional<String>, CompletionStage<Void>> apply) {
     return asOutage(transactions.open(instance))
-        .thenCompose(
-            stored ->
-                asOutage(local.parked(local.definition()).rowsOf(event))
-                    .thenCompose(
-                        own ->
-                            own.isEmpty()
-                                ? transactions
-                                    .owed(instance, stored)
-                                    .thenAccept(
-                                        owed ->
-                                            needsResolution =
-                                                owed.has(event.streamId(), event.version()))
-                                : requireTurn(stored).thenCompose(due -> apply.apply(stored))));
+        .thenCompose(stored ->
+            asOutage(local.parked(local.definition()).rowsOf(event))
+                .thenCompose(own ->
+                    own.isEmpty()
+                        ? transactions
+                            .owed(instance, stored)
+                            .thenAccept(owed ->
+                                needsResolution = owed.has(event.streamId(), event.version()))
+                        : requireTurn(stored).thenCompose(due -> apply.apply(stored))));
   }
 
   private CompletionStage<Void> requireTurn(Optional<String> stored) {
     return transactions
         .owed(instance, stored)
-        .thenCompose(
-            owed ->
-                asOutage(
-                    isAhead(stored, owed).thenCombine(wouldOvertake(owed), Boolean::logicalOr)))
-        .thenAccept(
-            isEarly -> {
-              if (isEarly) {
-                throw new OutageException(
-                    "the database has fallen back, so instance %s must first repeat earlier events"
-                        .formatted(instance),
-                    null);
-              }
-            });
+        .thenCompose(owed ->
+            asOutage(isAhead(stored, owed).thenCombine(wouldOvertake(owed), Boolean::logicalOr)))
+        .thenAccept(isEarly -> {
+          if (isEarly) {
+            throw new OutageException(
+                "the database has fallen back, so instance %s must first repeat earlier events"
+                    .formatted(instance),
+                null);
+          }
+        });
   }
 
   /** Whether the instance has yet to pass the event. If the offsets do not tell, the feed does. */

@@ -94,11 +94,10 @@ final class HandlerTransactions {
     Optional<String> before = seen.computeIfAbsent(instance, first -> Optional.empty());
     return calls
         .<Optional<String>>ask(turn(instance), () -> handler.offset(instance))
-        .thenApply(
-            stored -> {
-              seen.replace(instance, before, stored);
-              return stored;
-            });
+        .thenApply(stored -> {
+          seen.replace(instance, before, stored);
+          return stored;
+        });
   }
 
   CompletionStage<Void> handle(
@@ -135,19 +134,16 @@ final class HandlerTransactions {
       Function<OwedAnnotation, CompletionStage<T>> transaction) {
     return pages
         .annotationIn(instance, stored)
-        .thenCompose(
-            annotation ->
-                edit.apply(annotation.events())
-                    .thenCompose(change -> pages.prepare(annotation, change)))
-        .thenCompose(
-            annotation ->
-                transaction
-                    .apply(annotation)
-                    .thenApply(
-                        result -> {
-                          pages.remember(instance, annotation);
-                          return result;
-                        }));
+        .thenCompose(annotation ->
+            edit.apply(annotation.events())
+                .thenCompose(change -> pages.prepare(annotation, change)))
+        .thenCompose(annotation ->
+            transaction
+                .apply(annotation)
+                .thenApply(result -> {
+                  pages.remember(instance, annotation);
+                  return result;
+                }));
   }
 
   /** Those of some events that the offset names now. */
@@ -174,11 +170,10 @@ final class HandlerTransactions {
     List<ParkedEvent> applied = new ArrayList<>();
     return addRowsOfReceipt(receipt, rows, applied)
         .thenCompose(done -> applied.isEmpty() ? completedFuture(stored) : readStored(instance))
-        .thenCompose(
-            now ->
-                now.equals(stored)
-                    ? rows.removeRows(applied).thenApply(removed -> stored)
-                    : removeAppliedRows(instance, now));
+        .thenCompose(now ->
+            now.equals(stored)
+                ? rows.removeRows(applied).thenApply(removed -> stored)
+                : removeAppliedRows(instance, now));
   }
 
   private static CompletionStage<Void> addRowsOfReceipt(
@@ -303,21 +298,18 @@ final class HandlerTransactions {
       // No replay changes the annotations, and the caller reads the offset after a failure.
       return committed;
     }
-    return committed.exceptionallyCompose(
-        failure ->
-            readStored(annotated.instance())
-                .exceptionally(unread -> annotated.before()) // So the failure stands.
-                .thenCompose(
-                    now ->
-                        hasOnlyOtherAnnotations.test(now)
-                            ? tryCommit(wanted, now)
-                            : failedFuture(failure)));
+    return committed.exceptionallyCompose(failure ->
+        readStored(annotated.instance())
+            .exceptionally(unread -> annotated.before()) // So the failure stands.
+            .thenCompose(now ->
+                hasOnlyOtherAnnotations.test(now)
+                    ? tryCommit(wanted, now)
+                    : failedFuture(failure)));
   }
 
   /** Marks a failure that is not the event's fault: the call is retried, and nothing is parked. */
   static <T> CompletionStage<T> asOutage(CompletionStage<T> step) {
-    return step.exceptionallyCompose(
-        failure ->
-            failedFuture(new OutageException(HandlerException.of(failure).toString(), failure)));
+    return step.exceptionallyCompose(failure ->
+        failedFuture(new OutageException(HandlerException.of(failure).toString(), failure)));
   }
 }

@@ -98,12 +98,11 @@ final class LateEffects {
 
   private CompletionStage<Object> check(String subject, CompletionStage<Boolean> read) {
     return read.thenCompose(isErased -> isErased ? callOnErased(subject) : completedFuture(subject))
-        .exceptionally(
-            failure -> {
-              retryLater(subject);
-              throw new OutageException(
-                  "onErased could not follow it: " + FailureText.of(Stages.unwrap(failure)), null);
-            });
+        .exceptionally(failure -> {
+          retryLater(subject);
+          throw new OutageException(
+              "onErased could not follow it: " + FailureText.of(Stages.unwrap(failure)), null);
+        });
   }
 
   private CompletionStage<Object> callOnErased(String subject) {
@@ -121,17 +120,15 @@ final class LateEffects {
       local
           .clocks()
           .pause(local.settings().heartbeatInterval())
-          .thenCompose(
-              due -> {
-                List<String> subjects = List.copyOf(subjectsToRetry);
-                subjects.forEach(subjectsToRetry::remove);
-                return checkInTurn(subjects, result -> {});
-              })
-          .whenComplete(
-              (done, failure) -> {
-                isRetrying.set(false);
-                scheduleRetries();
-              });
+          .thenCompose(due -> {
+            List<String> subjects = List.copyOf(subjectsToRetry);
+            subjects.forEach(subjectsToRetry::remove);
+            return checkInTurn(subjects, result -> {});
+          })
+          .whenComplete((done, failure) -> {
+            isRetrying.set(false);
+            scheduleRetries();
+          });
     }
   }
 }

@@ -33,29 +33,27 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
   public CompletionStage<List<String>> beginnings(Optional<FeedOffset> from) {
     return local
         .read()
-        .thenCompose(
-            definition -> {
-              requireNoRescaling(definition, definition.instances()); // Any number will do here.
-              return local
-                  .events()
-                  .findOffset(from.orElse(definition.beginning()))
-                  .thenApply(begin -> OffsetText.divided(begin, definition.instances()))
-                  .thenApply(offsets -> offsets.stream().map(OffsetText::text).toList());
-            });
+        .thenCompose(definition -> {
+          requireNoRescaling(definition, definition.instances()); // Any number will do here.
+          return local
+              .events()
+              .findOffset(from.orElse(definition.beginning()))
+              .thenApply(begin -> OffsetText.divided(begin, definition.instances()))
+              .thenApply(offsets -> offsets.stream().map(OffsetText::text).toList());
+        });
   }
 
   @Override
   public CompletionStage<Void> rebuilding(int instances, Map<String, Set<Long>> parked) {
     return local
         .read()
-        .thenCompose(
-            definition -> {
-              requireNoRescaling(definition, instances);
-              ParkedRows rows = local.parked(definition);
-              return Stages.oneByOne(
-                  new TreeMap<>(parked).entrySet(),
-                  stream -> removeFrom(rows, stream.getKey(), Collections.min(stream.getValue())));
-            });
+        .thenCompose(definition -> {
+          requireNoRescaling(definition, instances);
+          ParkedRows rows = local.parked(definition);
+          return Stages.oneByOne(
+              new TreeMap<>(parked).entrySet(),
+              stream -> removeFrom(rows, stream.getKey(), Collections.min(stream.getValue())));
+        });
   }
 
   /** Removes a stream's whole queue, from the first version that the ledger lists. */

@@ -168,12 +168,11 @@ final class LedgerProgress implements ProgressStore {
         return chain // discreet() withholds personal data from a failure.
             .discreet(calls.<Contents>ask(Turn.NONE, () -> ledger.open(instance)))
             .thenCompose(this::rebuildIfReturned)
-            .thenCompose(
-                contents -> {
-                  Optional<String> text = text(contents, instance);
-                  chain.beginAt(text, definition.instances(), offsets.cursorIn(text, definition));
-                  return positionIfValid(contents, definition, instance);
-                });
+            .thenCompose(contents -> {
+              Optional<String> text = text(contents, instance);
+              chain.beginAt(text, definition.instances(), offsets.cursorIn(text, definition));
+              return positionIfValid(contents, definition, instance);
+            });
       }
 
       /**
@@ -189,12 +188,11 @@ final class LedgerProgress implements ProgressStore {
                 .flatMap(text -> OffsetText.parse(Optional.of(text)).offset().stream())
                 .toList();
         return Stages.results(stored, local.store()::isFromBeforeReturn)
-            .thenCompose(
-                returned ->
-                    returned.contains(true)
-                        ? rebuild(Optional.empty(), List.of())
-                            .thenCompose(done -> chain.discreet(reads.get()))
-                        : completedFuture(contents));
+            .thenCompose(returned ->
+                returned.contains(true)
+                    ? rebuild(Optional.empty(), List.of())
+                        .thenCompose(done -> chain.discreet(reads.get()))
+                    : completedFuture(contents));
       }
 
       @Override
@@ -203,11 +201,10 @@ final class LedgerProgress implements ProgressStore {
         OffsetChain.Link before = chain.last();
         return chain
             .discreet(reads.get())
-            .thenApply(
-                contents ->
-                    before.leadsTo(text(contents, instance))
-                        ? Optional.of(position(contents, definition, instance))
-                        : Optional.empty());
+            .thenApply(contents ->
+                before.leadsTo(text(contents, instance))
+                    ? Optional.of(position(contents, definition, instance))
+                    : Optional.empty());
       }
 
       @Override
@@ -273,14 +270,11 @@ final class LedgerProgress implements ProgressStore {
     // An operator may have discarded it once. Remove that record, or it counts after a restore.
     return write(transaction)
         .handle((done, failure) -> Optional.ofNullable(failure))
-        .thenCompose(
-            failure ->
-                failure.isEmpty()
-                    ? copies
-                        .removeResolution(stream, version)
-                        .thenApply(done -> new Commit.Committed())
-                    : replayIfUnblocked(
-                        HandlerException.at(parts, failure.get()), event, parts, isRetry));
+        .thenCompose(failure ->
+            failure.isEmpty()
+                ? copies.removeResolution(stream, version).thenApply(done -> new Commit.Committed())
+                : replayIfUnblocked(
+                    HandlerException.at(parts, failure.get()), event, parts, isRetry));
   }
 
   /** An earlier parked event blocks a replay. If it is discarded, drops it, and tries again. */
@@ -290,11 +284,10 @@ final class LedgerProgress implements ProgressStore {
         .earlierParked()
         .map(first -> copies.dropIfDiscarded(first.stream(), first.version()))
         .orElse(completedFuture(false))
-        .thenCompose(
-            isDropped ->
-                isDropped
-                    ? replay(event, parts, isRetry)
-                    : completedFuture(Commit.refusedBy(failure, Blame.OUTAGE)));
+        .thenCompose(isDropped ->
+            isDropped
+                ? replay(event, parts, isRetry)
+                : completedFuture(Commit.refusedBy(failure, Blame.OUTAGE)));
   }
 
   @Override

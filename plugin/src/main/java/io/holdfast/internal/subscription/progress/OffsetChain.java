@@ -97,9 +97,8 @@ final class OffsetChain {
     erased = cursor;
     instancesInText = instances; // OffsetText can store a cursor only after a number of instances.
     return commit(List.of(), offset, transaction)
-        .whenComplete(
-            (commit, failure) ->
-                erased = commit instanceof ProgressStore.Commit.Committed ? cursor : before);
+        .whenComplete((commit, failure) ->
+            erased = commit instanceof ProgressStore.Commit.Committed ? cursor : before);
   }
 
   CompletionStage<ProgressStore.Commit> commit(
@@ -130,16 +129,15 @@ final class OffsetChain {
   private CompletionStage<ProgressStore.Commit> outcomeAfter(
       OffsetChange change, HandlerException failure) {
     return discreet(read.get())
-        .handle(
-            (storedNow, readFailure) -> {
-              if (readFailure != null) {
-                throw failure.followedBy(HandlerException.of(readFailure));
-              }
-              // The instance has not known of that parked event. Opening the store will list it.
-              boolean storeHasEarlierParked = failure.earlierParked().isPresent();
-              return storedNow.equals(change.before()) && !storeHasEarlierParked
-                  ? ProgressStore.Commit.refusedBy(failure, /* ifGivenUp= */ Blame.OUTAGE)
-                  : new ProgressStore.Commit.Displaced();
-            });
+        .handle((storedNow, readFailure) -> {
+          if (readFailure != null) {
+            throw failure.followedBy(HandlerException.of(readFailure));
+          }
+          // The instance has not known of that parked event. Opening the store will list it.
+          boolean storeHasEarlierParked = failure.earlierParked().isPresent();
+          return storedNow.equals(change.before()) && !storeHasEarlierParked
+              ? ProgressStore.Commit.refusedBy(failure, /* ifGivenUp= */ Blame.OUTAGE)
+              : new ProgressStore.Commit.Displaced();
+        });
   }
 }

@@ -94,11 +94,10 @@ final class OwedPages {
             local.clocks().wall().instant(),
             local.node().ids().get());
     return rowsOf(id)
-        .thenCompose(
-            rows ->
-                rows.isEmpty()
-                    ? confirmed(local.store().park(local.name(), row))
-                    : completedFuture(null));
+        .thenCompose(rows ->
+            rows.isEmpty()
+                ? confirmed(local.store().park(local.name(), row))
+                : completedFuture(null));
   }
 
   private CompletionStage<List<ParkedEvent>> rowsOf(String id) {

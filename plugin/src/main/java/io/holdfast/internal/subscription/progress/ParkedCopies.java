@@ -48,14 +48,12 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
     return local
         .parked(definition)
         .ofInstance(instance) // Empty with too many tombstones; then no row is removed.
-        .thenCompose(
-            existing ->
-                open.get()
-                    .thenCompose(
-                        position ->
-                            position.isEmpty()
-                                ? completedFuture(Optional.empty())
-                                : alignRows(existing.orElse(List.of()), position.get())));
+        .thenCompose(existing ->
+            open.get()
+                .thenCompose(position ->
+                    position.isEmpty()
+                        ? completedFuture(Optional.empty())
+                        : alignRows(existing.orElse(List.of()), position.get())));
   }
 
   private CompletionStage<Optional<FeedOffset>> alignRows(
@@ -81,11 +79,10 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
         .ofStream(stream, version, version)
         .thenCompose(
             found -> found.isEmpty() ? dropIfResolved(stream, version) : completedFuture(true))
-        .thenCompose(
-            needsNoRow ->
-                needsNoRow
-                    ? completedFuture(null)
-                    : rows().park(local.newRow(stream, version, offset, /* attempts= */ 0, LOST)));
+        .thenCompose(needsNoRow ->
+            needsNoRow
+                ? completedFuture(null)
+                : rows().park(local.newRow(stream, version, offset, /* attempts= */ 0, LOST)));
   }
 
   /** Removes an event from the ledger if an operator has discarded it. Returns whether it did. */

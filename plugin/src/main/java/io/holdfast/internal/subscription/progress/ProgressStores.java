@@ -14,11 +14,10 @@ public final class ProgressStores {
     return local
         .handling()
         .transactional()
-        .<ProgressStore>map(
-            handler ->
-                handler instanceof LedgerStore ledger
-                    ? LedgerProgress.attachedTo(ledger, local)
-                    : new TransactionalProgress(local, handler))
+        .<ProgressStore>map(handler ->
+            handler instanceof LedgerStore ledger
+                ? LedgerProgress.attachedTo(ledger, local)
+                : new TransactionalProgress(local, handler))
         .orElseGet(() -> new ReportedProgress(local));
   }
 }

@@ -113,11 +113,10 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
   }
 
   private static CompletionStage<Commit> outcome(CompletionStage<?> call) {
-    return call.handle(
-        (done, failure) ->
-            failure == null
-                ? new Commit.Committed()
-                : Commit.refusedBy(HandlerException.of(failure), Blame.EVENT));
+    return call.handle((done, failure) ->
+        failure == null
+            ? new Commit.Committed()
+            : Commit.refusedBy(HandlerException.of(failure), Blame.EVENT));
   }
 
   @Override

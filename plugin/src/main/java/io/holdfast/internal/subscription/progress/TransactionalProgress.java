@@ -157,18 +157,17 @@ record TransactionalProgress(
       public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
         return chain
             .discreet(transactions.open(instance))
-            .thenCompose(
-                stored -> {
-                  Optional<String> text = OwedAnnotation.withoutAnnotations(stored);
-                  OffsetText found = OffsetText.parse(text);
-                  chain.beginAt(text, found.instances(), cursorIn(text, definition));
-                  Optional<FeedOffset> offset = found.of(definition, instance); // empty if foreign
-                  return offset.isPresent()
-                      ? chain
-                          .discreet(reconcile(instance, stored, offset.get()))
-                          .thenApply(done -> offset)
-                      : requireRescaled(definition);
-                });
+            .thenCompose(stored -> {
+              Optional<String> text = OwedAnnotation.withoutAnnotations(stored);
+              OffsetText found = OffsetText.parse(text);
+              chain.beginAt(text, found.instances(), cursorIn(text, definition));
+              Optional<FeedOffset> offset = found.of(definition, instance); // empty if foreign
+              return offset.isPresent()
+                  ? chain
+                      .discreet(reconcile(instance, stored, offset.get()))
+                      .thenApply(done -> offset)
+                  : requireRescaled(definition);
+            });
       }
 
       @Override
@@ -236,11 +235,10 @@ record TransactionalProgress(
     return transactions
         .owed(instance, stored)
         .thenCompose(owed -> rows.withoutRows(instance, owed))
-        .thenCompose(
-            lacking ->
-                rows.resolutionsOf(lacking)
-                    .thenCompose(resolutions -> dropResolved(instance, stored, resolutions))
-                    .thenApply(lacking::minus))
+        .thenCompose(lacking ->
+            rows.resolutionsOf(lacking)
+                .thenCompose(resolutions -> dropResolved(instance, stored, resolutions))
+                .thenApply(lacking::minus))
         .thenCompose(left -> transactions.stillOwed(instance, left)) // or just replayed
         .thenCompose(lost -> rows.parkAgain(lost, at));
   }
@@ -263,13 +261,12 @@ record TransactionalProgress(
   private CompletionStage<Optional<FeedOffset>> requireRescaled(Subscription known) {
     return local
         .read()
-        .thenApply(
-            now -> {
-              if (now.keepsInstancesOf(known)) {
-                throw foreignOffset();
-              }
-              return Optional.empty();
-            });
+        .thenApply(now -> {
+          if (now.keepsInstancesOf(known)) {
+            throw foreignOffset();
+          }
+          return Optional.empty();
+        });
   }
 
   private static IllegalStateException foreignOffset() {
@@ -293,11 +290,10 @@ record TransactionalProgress(
     HandlerReplay replay = new HandlerReplay(local, transactions, event, parts);
     Blame forTimeout = Blame.OUTAGE; // A timeout does not count against the event.
     return (withOffset && !parts.isEmpty() ? replay.withOffset() : replay.withoutOffset())
-        .handle(
-            (done, failure) ->
-                failure == null
-                    ? new Commit.Committed()
-                    : Commit.refusedBy(HandlerException.at(parts, failure), forTimeout));
+        .handle((done, failure) ->
+            failure == null
+                ? new Commit.Committed()
+                : Commit.refusedBy(HandlerException.at(parts, failure), forTimeout));
   }
 
   @Override
@@ -343,11 +339,10 @@ record TransactionalProgress(
     // before that, so the string comes from a restore only if there is no such report now.
     return local
         .finalOffset(old, instance)
-        .thenCompose(
-            reported ->
-                reported.isPresent()
-                    ? completedFuture(reported.get())
-                    : freezeAs.apply(ifForeign.get()));
+        .thenCompose(reported ->
+            reported.isPresent()
+                ? completedFuture(reported.get())
+                : freezeAs.apply(ifForeign.get()));
   }
 
   /** Keeps the old beginning, because a handler whose offsets are deleted rebuilds from there. */
@@ -415,11 +410,10 @@ record TransactionalProgress(
     return transactions
         .offset(instance)
         .thenCompose(before -> local.read().thenApply(row -> new Found(before, row)))
-        .thenCompose(
-            found ->
-                found.row().isHandoverOf(old)
-                    ? step.apply(found.text()).thenApply(Optional::of)
-                    : completedFuture(Optional.empty()));
+        .thenCompose(found ->
+            found.row().isHandoverOf(old)
+                ? step.apply(found.text()).thenApply(Optional::of)
+                : completedFuture(Optional.empty()));
   }
 
   private CompletionStage<OffsetText> store(

@@ -28,16 +28,13 @@ record UnnamedRows(
   /** Makes no request if the offset, as it was last seen, names all that it has passed. */
   CompletionStage<Void> name(List<ParkedEvent> listed) {
     return among(listed, transactions.lastSeen(instance))
-        .thenCompose(
-            unnamed ->
-                unnamed.isEmpty()
-                    ? completedFuture(null)
-                    : transactions.queued(
-                        instance,
-                        () ->
-                            transactions
-                                .open(instance)
-                                .thenCompose(stored -> nameIn(stored, listed))));
+        .thenCompose(unnamed ->
+            unnamed.isEmpty()
+                ? completedFuture(null)
+                : transactions.queued(
+                    instance,
+                    () ->
+                        transactions.open(instance).thenCompose(stored -> nameIn(stored, listed))));
   }
 
   private CompletionStage<OwedEvents> among(List<ParkedEvent> listed, Optional<String> stored) {
@@ -47,25 +44,23 @@ record UnnamedRows(
     }
     return transactions
         .owed(instance, stored)
-        .thenApply(
-            owed ->
-                OwedEvents.of(
-                    listed.stream()
-                        .filter(row -> !owed.has(row.streamId(), row.version()))
-                        .filter(row -> PassedOffsets.hasPassed(place, row))
-                        .toList()));
+        .thenApply(owed ->
+            OwedEvents.of(
+                listed.stream()
+                    .filter(row -> !owed.has(row.streamId(), row.version()))
+                    .filter(row -> PassedOffsets.hasPassed(place, row))
+                    .toList()));
   }
 
   private CompletionStage<Void> nameIn(Optional<String> stored, List<ParkedEvent> listed) {
     return among(listed, stored)
         .thenCompose(unnamed -> rows.withoutRows(instance, unnamed).thenApply(unnamed::minus))
         .thenCompose(parked -> parked.isEmpty() ? completedFuture(null) : commit(stored, parked))
-        .exceptionallyCompose(
-            failure ->
-                transactions
-                    .open(instance)
-                    .thenCompose(
-                        now -> now.equals(stored) ? failedFuture(failure) : nameIn(now, listed)));
+        .exceptionallyCompose(failure ->
+            transactions
+                .open(instance)
+                .thenCompose(
+                    now -> now.equals(stored) ? failedFuture(failure) : nameIn(now, listed)));
   }
 
   private CompletionStage<Void> commit(Optional<String> stored, OwedEvents parked) {

@@ -154,16 +154,15 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
 
   private static MapConcat<Delivery, List<Delivery>> joiningParts() {
     List<Delivery> parts = new ArrayList<>();
-    return new MapConcat<Delivery, List<Delivery>>(
-        part -> {
-          parts.add(part);
-          if (!part.last()) {
-            return List.of();
-          }
-          List<Delivery> whole = List.copyOf(parts);
-          parts.clear();
-          return List.of(whole);
-        });
+    return new MapConcat<Delivery, List<Delivery>>(part -> {
+      parts.add(part);
+      if (!part.last()) {
+        return List.of();
+      }
+      List<Delivery> whole = List.copyOf(parts);
+      parts.clear();
+      return List.of(whole);
+    });
   }
 
   private static Source<Delivery, NotUsed> readableParts(

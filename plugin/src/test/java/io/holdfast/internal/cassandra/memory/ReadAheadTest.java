@@ -115,18 +115,16 @@ class ReadAheadTest {
         }
         pages
             .next()
-            .whenComplete(
-                (page, failure) ->
-                    steps.add(
-                        () -> {
-                          if (failure == null && page.isPresent()) {
-                            used.addAll(page.get());
-                            ask();
-                          } else {
-                            hasEnded = true;
-                            close();
-                          }
-                        }));
+            .whenComplete((page, failure) ->
+                steps.add(() -> {
+                  if (failure == null && page.isPresent()) {
+                    used.addAll(page.get());
+                    ask();
+                  } else {
+                    hasEnded = true;
+                    close();
+                  }
+                }));
       }
 
       void close() {

@@ -159,10 +159,8 @@ class RackPreferenceTest implements RequestRetries.Driver {
     return (isLocal ? localFails : othersFail)
         ? CompletableFuture.failedFuture(new ClosedConnectionException("closed"))
         : after(isLocal ? localMillis : REMOTE_MILLIS)
-            .thenApply(
-                due ->
-                    RequestRetriesWorld.answerOf(
-                        isLocal ? LOCAL : RequestRetriesWorld.NODES.get(0)));
+            .thenApply(due ->
+                RequestRetriesWorld.answerOf(isLocal ? LOCAL : RequestRetriesWorld.NODES.get(0)));
   }
 
   @Override

@@ -198,22 +198,19 @@ final class RequestRetriesWorld implements RequestRetries.Driver {
       if (!isFrozen(node)) {
         choices.add(() -> succeed(attempt));
         choices.add(() -> refuse(attempt, new NodeUnavailableException(node), false));
-        choices.add(
-            () ->
-                refuse(attempt, new UnavailableException(node, QUORUM, 2, 1), kind != Kind.PLAIN));
-        choices.add(
-            () ->
-                fail(
-                    attempt,
-                    bug == Bug.LOST_ANSWER_TAKEN_FOR_UNSENT
-                        ? new NodeUnavailableException(node)
-                        : new ClosedConnectionException("closed"),
-                    true));
-        choices.add(
-            () -> {
-              isInvalid = true;
-              fail(attempt, new InvalidQueryException(node, "invalid"), false);
-            });
+        choices.add(() ->
+            refuse(attempt, new UnavailableException(node, QUORUM, 2, 1), kind != Kind.PLAIN));
+        choices.add(() ->
+            fail(
+                attempt,
+                bug == Bug.LOST_ANSWER_TAKEN_FOR_UNSENT
+                    ? new NodeUnavailableException(node)
+                    : new ClosedConnectionException("closed"),
+                true));
+        choices.add(() -> {
+          isInvalid = true;
+          fail(attempt, new InvalidQueryException(node, "invalid"), false);
+        });
       }
     }
     choices.add(this::tick);

@@ -60,12 +60,12 @@ class SchemaCheckTest {
   /** The end of a table's description in Cassandra 6. */
   private static String described(String mode, String former) {
     return """
-        ) WITH additional_write_policy = '99p'
-            AND read_repair = 'BLOCKING'
-            AND transactional_mode = '%s'
-            AND transactional_migration_from = '%s'
-            AND speculative_retry = '99p';
-        """
+    ) WITH additional_write_policy = '99p'
+        AND read_repair = 'BLOCKING'
+        AND transactional_mode = '%s'
+        AND transactional_migration_from = '%s'
+        AND speculative_retry = '99p';
+    """
         .formatted(mode, former);
   }
 

@@ -89,12 +89,11 @@ class CassandraSettingsTest {
   @Test
   void refusesAKeyspaceWhoseNameCqlReserves() {
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                CassandraSettings.of(
-                    ConfigFactory.parseString("holdfast.cassandra.keyspace = order")
-                        .withFallback(ConfigFactory.load()),
-                    "holdfast"))
+        .isThrownBy(() ->
+            CassandraSettings.of(
+                ConfigFactory.parseString("holdfast.cassandra.keyspace = order")
+                    .withFallback(ConfigFactory.load()),
+                "holdfast"))
         .withMessageContainingAll("holdfast.cassandra.keyspace = 'order'", "reserves");
   }
 

@@ -78,15 +78,13 @@ class DeferredFlushTest {
 
   @Test
   void requestsOfOneStepAndOfItsDeferredWorkShareAPacket() throws InterruptedException {
-    DeferredActions.runAfter(
-        () -> {
-          sendSlowly("event");
-          DeferredActions.defer(
-              () -> {
-                sendSlowly("copy");
-                sendSlowly("log row");
-              });
-        });
+    DeferredActions.runAfter(() -> {
+      sendSlowly("event");
+      DeferredActions.defer(() -> {
+        sendSlowly("copy");
+        sendSlowly("log row");
+      });
+    });
 
     assertThat(Patience.take(packets)).containsExactly("event", "copy", "log row");
   }

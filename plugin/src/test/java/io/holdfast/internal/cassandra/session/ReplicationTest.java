@@ -123,13 +123,12 @@ class ReplicationTest {
   private static List<Node> nodesIn(String... places) {
     return Stream.of(places)
         .map(place -> place.split(" ", -1))
-        .map(
-            place ->
-                (Node)
-                    Proxy.newProxyInstance(
-                        Node.class.getClassLoader(),
-                        new Class<?>[] {Node.class},
-                        (node, method, none) -> place[method.getName().equals("getRack") ? 1 : 0]))
+        .map(place ->
+            (Node)
+                Proxy.newProxyInstance(
+                    Node.class.getClassLoader(),
+                    new Class<?>[] {Node.class},
+                    (node, method, none) -> place[method.getName().equals("getRack") ? 1 : 0]))
         .toList();
   }
 }

@@ -112,7 +112,8 @@ class BuildTest {
         """
         1f {"build":{"id":"1f","service":"a b","filter":{"entityType":["Trip"]},"slices":{"min":0,"max":1023},\
         "types":["0123456789"],"keepsOrder":true,"sources":[]},"node":"pekko://a","phase":"UP",\
-        "token":"00000000-0000-0000-0000-000000000001","lineage":{"order":["2e"],"awaited":[]},"hasLedger":true}""";
+        "token":"00000000-0000-0000-0000-000000000001","lineage":{"order":["2e"],"awaited":[]},"hasLedger":true}\
+        """;
     assertThat(Build.Stored.parse(text).text()).isEqualTo(text);
     assertThat(Build.Stored.parse(text).build().hasFilterOf(of(TRIPS))).isTrue();
   }

@@ -389,12 +389,11 @@ final class ModelDatabase {
           }
         };
     return call(machine, events.size(), work)
-        .thenRun(
-            () -> {
-              if (!failures.isEmpty()) {
-                throw failures.get(0);
-              }
-            });
+        .thenRun(() -> {
+          if (!failures.isEmpty()) {
+            throw failures.get(0);
+          }
+        });
   }
 
   private Contents contents() {
@@ -512,11 +511,10 @@ final class ModelDatabase {
     @Override
     public CompletionStage<Contents> open(int instance) {
       changes++;
-      return machine.request(
-          () -> {
-            transaction(draft -> {});
-            return contents();
-          });
+      return machine.request(() -> {
+        transaction(draft -> {});
+        return contents();
+      });
     }
 
     @Override
@@ -543,9 +541,8 @@ final class ModelDatabase {
       List<String> locked = cursors();
       return requireNonNull(host)
           .requireUnerased(parts)
-          .thenCompose(
-              unerased ->
-                  replay(stream, version, parts, () -> !isPersonal || cursors().equals(locked)));
+          .thenCompose(unerased ->
+              replay(stream, version, parts, () -> !isPersonal || cursors().equals(locked)));
     }
 
     private List<String> cursors() {
@@ -605,16 +602,15 @@ final class ModelDatabase {
       Runnable release = () -> rebuild = lock.equals(rebuild) ? null : rebuild;
       subscription
           .beginnings(Optional.empty())
-          .thenCompose(
-              offsets -> {
-                transaction(draft -> {});
-                rebuild = lock;
-                world.outside.later(3_000, release);
-                return subscription
-                    .rebuilding(offsets.size(), contents().parked())
-                    .thenCompose(
-                        done -> machine.request(() -> lock.equals(rebuild) && beginAgain(offsets)));
-              })
+          .thenCompose(offsets -> {
+            transaction(draft -> {});
+            rebuild = lock;
+            world.outside.later(3_000, release);
+            return subscription
+                .rebuilding(offsets.size(), contents().parked())
+                .thenCompose(
+                    done -> machine.request(() -> lock.equals(rebuild) && beginAgain(offsets)));
+          })
           .whenComplete((done, failure) -> release.run());
     }
 

@@ -49,14 +49,13 @@ final class ModelKeys {
     world.trace(() -> "erases " + subject);
     new ErasureLog(new Table(world.outside))
         .erase(subject)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                erased.add(subject);
-              } else {
-                erase(subject);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            erased.add(subject);
+          } else {
+            erase(subject);
+          }
+        });
   }
 
   ErasureHandling handling(
@@ -90,12 +89,11 @@ final class ModelKeys {
 
     @Override
     public CompletionStage<StoredKey> create(StoredKey row) {
-      return machine.request(
-          () ->
-              rows.merge(
-                  row.subject(),
-                  row,
-                  (first, later) -> bug == PlantedBug.OVERWRITES_ERASURES ? later : first));
+      return machine.request(() ->
+          rows.merge(
+              row.subject(),
+              row,
+              (first, later) -> bug == PlantedBug.OVERWRITES_ERASURES ? later : first));
     }
 
     @Override

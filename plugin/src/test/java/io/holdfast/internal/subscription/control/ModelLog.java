@@ -263,16 +263,15 @@ final class ModelLog {
         AtomicBoolean goesOn = new AtomicBoolean(true);
         return machine
             .request(() -> read(machine, filter, from, 0, entries.size() - missed, isNewBuild))
-            .thenCompose(
-                found ->
-                    isStuck && !found.isEmpty()
-                        ? failedFuture(new IllegalStateException(STALL))
-                        : Stages.oneByOne(
-                            found,
-                            event ->
-                                goesOn.get()
-                                    ? reader.apply(event).thenAccept(goesOn::set)
-                                    : completedFuture(null)));
+            .thenCompose(found ->
+                isStuck && !found.isEmpty()
+                    ? failedFuture(new IllegalStateException(STALL))
+                    : Stages.oneByOne(
+                        found,
+                        event ->
+                            goesOn.get()
+                                ? reader.apply(event).thenAccept(goesOn::set)
+                                : completedFuture(null)));
       }
     };
   }
@@ -313,27 +312,24 @@ final class ModelLog {
         return;
       }
       machine
-          .request(
-              () -> {
-                int first = next;
-                next = entries.size();
-                return read.apply(first, next);
-              })
+          .request(() -> {
+            int first = next;
+            next = entries.size();
+            return read.apply(first, next);
+          })
           .thenCompose(
               found -> found.isEmpty() ? completedFuture(Optional.of(found)) : sieve.select(found))
-          .thenCompose(
-              sifted ->
-                  sifted.isEmpty()
-                      ? completedFuture(false)
-                      : deliver(sifted.get()).thenApply(done -> true))
-          .whenComplete(
-              (goesOn, failure) -> {
-                if (failure == null && goesOn) {
-                  next();
-                } else if (bug != PlantedBug.MISSES_END_OF_FEED) {
-                  follower.ended(Optional.ofNullable(failure));
-                }
-              });
+          .thenCompose(sifted ->
+              sifted.isEmpty()
+                  ? completedFuture(false)
+                  : deliver(sifted.get()).thenApply(done -> true))
+          .whenComplete((goesOn, failure) -> {
+            if (failure == null && goesOn) {
+              next();
+            } else if (bug != PlantedBug.MISSES_END_OF_FEED) {
+              follower.ended(Optional.ofNullable(failure));
+            }
+          });
     }
 
     private CompletionStage<?> deliver(List<List<Delivery>> left) {
@@ -366,13 +362,12 @@ final class ModelLog {
                               ? FeedPosition.inSingleLog(entries.size() + 1L)
                               : values[0]);
                   case "readStream" ->
-                      machine.request(
-                          () ->
-                              readStream(
-                                  machine,
-                                  (String) values[0],
-                                  (ReadStreamOptions) values[1],
-                                  isNewBuild));
+                      machine.request(() ->
+                          readStream(
+                              machine,
+                              (String) values[0],
+                              (ReadStreamOptions) values[1],
+                              isNewBuild));
                   default -> throw new AssertionError(method);
                 });
   }

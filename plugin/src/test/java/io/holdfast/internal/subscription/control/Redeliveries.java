@@ -45,14 +45,13 @@ final class Redeliveries {
   void offered(World.Machine machine, List<FeedEvent> events) {
     FeedEvent first = events.get(0);
     boolean isFromFeed = first.event().timestamp() > 0; // A replay reads the stream.
-    runs.forEach(
-        (instance, run) -> {
-          if (isFromFeed
-              && run.machine().equals(machine)
-              && InstanceSlices.instanceOf(first.event().streamId(), run.instances()) == instance) {
-            add(run.offered(), events);
-          }
-        });
+    runs.forEach((instance, run) -> {
+      if (isFromFeed
+          && run.machine().equals(machine)
+          && InstanceSlices.instanceOf(first.event().streamId(), run.instances()) == instance) {
+        add(run.offered(), events);
+      }
+    });
   }
 
   private void add(NavigableMap<Long, Integer> offered, List<FeedEvent> events) {

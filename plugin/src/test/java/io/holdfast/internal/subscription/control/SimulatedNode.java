@@ -303,13 +303,12 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
 
   @Override
   public CompletionStage<Boolean> anyHas(Build build) {
-    return machine.request(
-        () -> {
-          if (!others().allMatch(this::reaches)) {
-            throw new IllegalStateException("a member does not answer");
-          }
-          return others().anyMatch(node -> node.shows(build));
-        });
+    return machine.request(() -> {
+      if (!others().allMatch(this::reaches)) {
+        throw new IllegalStateException("a member does not answer");
+      }
+      return others().anyMatch(node -> node.shows(build));
+    });
   }
 
   @Override
@@ -322,11 +321,10 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
     if (history.bug == PlantedBug.ASKS_FAILED_OVER_NODES && !except.isEmpty()) {
       return failedFuture(new IllegalStateException("a member does not answer"));
     }
-    return machine.request(
-        () ->
-            others()
-                .filter(node -> reaches(node) && !except.contains(node.address))
-                .anyMatch(node -> node.reserved.containsKey(instance)));
+    return machine.request(() ->
+        others()
+            .filter(node -> reaches(node) && !except.contains(node.address))
+            .anyMatch(node -> node.reserved.containsKey(instance)));
   }
 
   @Override

@@ -61,9 +61,8 @@ final class SimulatedRequests {
     new SubscriptionNodes(
             rows.from(sender), settings, sender.clocks, world::newId, rows.name, timeout)
         .ask(request, Object.class)
-        .whenComplete(
-            (result, failure) ->
-                world.trace(() -> "%s ends with %s, %s".formatted(request, result, failure)));
+        .whenComplete((result, failure) ->
+            world.trace(() -> "%s ends with %s, %s".formatted(request, result, failure)));
     if (world.oneIn(4)) {
       world.outside.later(world.random.nextInt(1_500), sender::freeze);
       world.outside.later(3_000, world.oneIn(2) ? sender::kill : sender::thaw);
@@ -76,15 +75,14 @@ final class SimulatedRequests {
     now(rows.rows.replaceRequest(rows.name, old.number(), token, old.row()));
     Subscription definition = rows.definition();
     Build.Stored.in(definition)
-        .ifPresent(
-            build ->
-                now(
-                    rows.rows.setBuild(
-                        rows.name,
-                        definition.build(),
-                        build
-                            .with(world.newId(), build.lineage(), old.number(), /* isSkip= */ false)
-                            .text())));
+        .ifPresent(build ->
+            now(
+                rows.rows.setBuild(
+                    rows.name,
+                    definition.build(),
+                    build
+                        .with(world.newId(), build.lineage(), old.number(), /* isSkip= */ false)
+                        .text())));
   }
 
   /** Sees each attempt to write a request's row. */

@@ -151,13 +151,12 @@ final class SubscriptionHistory {
 
   private static List<String> oneInEachQuarter(String prefix) {
     return IntStream.range(0, 4)
-        .mapToObj(
-            quarter ->
-                Stream.iterate(0, i -> i + 1)
-                    .map(i -> prefix + i)
-                    .filter(id -> InstanceSlices.instanceOf(id, 4) == quarter)
-                    .findFirst()
-                    .orElseThrow())
+        .mapToObj(quarter ->
+            Stream.iterate(0, i -> i + 1)
+                .map(i -> prefix + i)
+                .filter(id -> InstanceSlices.instanceOf(id, 4) == quarter)
+                .findFirst()
+                .orElseThrow())
         .toList();
   }
 
@@ -404,12 +403,11 @@ final class SubscriptionHistory {
     world.trace(() -> "%s awaits %s".formatted(node, event));
     node.calls
         .await(event.stream, event.version, WAIT)
-        .thenRun(
-            () ->
-                world.require(
-                    !log.isRequired(event) || database.hadSince(event, asked),
-                    Rule.AWAITS_HANDLED,
-                    () -> "%s is not handled, as asked at %s".formatted(event, asked)));
+        .thenRun(() ->
+            world.require(
+                !log.isRequired(event) || database.hadSince(event, asked),
+                Rule.AWAITS_HANDLED,
+                () -> "%s is not handled, as asked at %s".formatted(event, asked)));
   }
 
   private CompletionStage<Void> awaitCaughtUp(SimulatedNode node) {
@@ -419,29 +417,26 @@ final class SubscriptionHistory {
     world.trace(() -> node + " awaits all");
     return CatchUp.await(
             rows.name, completedFuture(node.local), node.calls, WAIT, node.machine.clocks)
-        .thenRun(
-            () -> {
-              world.require(
-                  !database.hasTransactions()
-                      || database.restoredAt >= asked
-                      || database.namesOf(erased).isEmpty(),
-                  Rule.LEAVES_NO_ERASED_DATA,
-                  () ->
-                      "%s are not removed, as asked at %s"
-                          .formatted(database.namesOf(erased), asked));
-              rows.parked()
-                  .forEach(
-                      row -> log.event(row.streamId(), row.version()).parkedUntil = world.millis());
-              for (Event event : selected) {
-                world.require(
-                    !log.isRequired(event)
-                        || database.hadSince(event, asked)
-                        || event.parkedUntil >= asked,
-                    Rule.AWAITS_CAUGHT_UP,
-                    () ->
-                        "%s is neither handled nor parked, as asked at %s".formatted(event, asked));
-              }
-            });
+        .thenRun(() -> {
+          world.require(
+              !database.hasTransactions()
+                  || database.restoredAt >= asked
+                  || database.namesOf(erased).isEmpty(),
+              Rule.LEAVES_NO_ERASED_DATA,
+              () ->
+                  "%s are not removed, as asked at %s".formatted(database.namesOf(erased), asked));
+          rows.parked()
+              .forEach(
+                  row -> log.event(row.streamId(), row.version()).parkedUntil = world.millis());
+          for (Event event : selected) {
+            world.require(
+                !log.isRequired(event)
+                    || database.hadSince(event, asked)
+                    || event.parkedUntil >= asked,
+                Rule.AWAITS_CAUGHT_UP,
+                () -> "%s is neither handled nor parked, as asked at %s".formatted(event, asked));
+          }
+        });
   }
 
   private <T> Optional<T> result(CompletionStage<T> stage) {

@@ -31,10 +31,9 @@ class EventHandlingTest {
   }
 
   private static TestException unreadable() {
-    return new TestException(
-        () -> {
-          throw new StackOverflowError();
-        });
+    return new TestException(() -> {
+      throw new StackOverflowError();
+    });
   }
 
   private static CompletableFuture<Done> handle(FeedEventHandler handler) {
@@ -64,10 +63,9 @@ class EventHandlingTest {
   @SuppressWarnings("NullAway") // Applications return null.
   void completesWhateverTheFailureSays() {
     assertThat(
-            error(
-                event -> {
-                  throw unreadable();
-                }))
+            error(event -> {
+              throw unreadable();
+            }))
         .contains(TestException.class.getName(), "StackOverflowError");
     assertThat(error(event -> CompletableFuture.failedFuture(unreadable())))
         .contains(TestException.class.getName(), "StackOverflowError");

@@ -200,12 +200,11 @@ public final class MemoryFeed implements FeedReader {
         isBusy = true;
         follower
             .deliver(batch)
-            .thenRun(
-                () -> {
-                  isBusy = false;
+            .thenRun(() -> {
+              isBusy = false;
 
-                  deliver();
-                });
+              deliver();
+            });
       }
     }
 

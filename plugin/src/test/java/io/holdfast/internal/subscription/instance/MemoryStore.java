@@ -188,9 +188,8 @@ final class MemoryStore {
   }
 
   private @Nullable Void park(ParkedEvent event) {
-    parked.removeIf(
-        other ->
-            other.version() == event.version() && other.generation().equals(event.generation()));
+    parked.removeIf(other ->
+        other.version() == event.version() && other.generation().equals(event.generation()));
     parked.add(event);
     return null;
   }

@@ -215,11 +215,10 @@ class SubscriptionInstanceTest {
     assertThat(instance.calls()).containsExactly(1L, 2L);
     assertThat(store.parked())
         .singleElement()
-        .satisfies(
-            parked -> {
-              assertThat(parked.attempts()).isEqualTo(1);
-              assertThat(parked.error()).endsWith("no amount");
-            });
+        .satisfies(parked -> {
+          assertThat(parked.attempts()).isEqualTo(1);
+          assertThat(parked.error()).endsWith("no amount");
+        });
   }
 
   @Test
@@ -430,11 +429,10 @@ class SubscriptionInstanceTest {
   void warnsOfAFeedThatEnds() {
     TestInstance instance = start();
     assertThat(
-            warnings(
-                () -> {
-                  feed.fail();
-                  instance.pass(SECOND);
-                }))
+            warnings(() -> {
+              feed.fail();
+              instance.pass(SECOND);
+            }))
         .containsExactly(
             "Instance 0 of subscription 'test' cannot read the feed yet, and tries again:"
                 + " java.lang.IllegalStateException: the feed is cut");

@@ -47,15 +47,14 @@ class TransactionalInstanceTest {
     @Override
     public CompletionStage<?> handle(FeedBatch batch) {
       CompletableFuture<String> result = new CompletableFuture<>();
-      inFlight.add(
-          () -> {
-            try {
-              commit(batch);
-              result.complete("committed");
-            } catch (IllegalStateException e) {
-              result.completeExceptionally(e);
-            }
-          });
+      inFlight.add(() -> {
+        try {
+          commit(batch);
+          result.complete("committed");
+        } catch (IllegalStateException e) {
+          result.completeExceptionally(e);
+        }
+      });
       return result;
     }
 

@@ -49,14 +49,13 @@ class BurstsTest {
 
     CompletionStage<Done> end =
         Source.range(1, 6)
-            .map(
-                i -> {
-                  if (i == 6) {
-                    failed.complete(true);
-                    throw new IllegalStateException("damaged");
-                  }
-                  return i;
-                })
+            .map(i -> {
+              if (i == 6) {
+                failed.complete(true);
+                throw new IllegalStateException("damaged");
+              }
+              return i;
+            })
             .via(bursts)
             .mapAsync(1, group -> failed.thenApplyAsync(done -> group))
             .runForeach(handled::addAll, SYSTEM);

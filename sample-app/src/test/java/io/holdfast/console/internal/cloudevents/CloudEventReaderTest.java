@@ -28,7 +28,8 @@ class CloudEventReaderTest {
 
   private static String event(String stream, String source, String id) {
     return """
-        {"specversion":"1.0","id":"%s","source":"%s","subject":"%s","type":"T","data":[{"t":"ü🚀}\\"]"}]}"""
+    {"specversion":"1.0","id":"%s","source":"%s","subject":"%s","type":"T","data":[{"t":"ü🚀}\\"]"}]}\
+    """
         .formatted(id, source, stream);
   }
 
@@ -39,11 +40,10 @@ class CloudEventReaderTest {
   /** The stream of each event, and the place and the reason of each broken entry. */
   private static List<String> read(byte[] log) throws IOException {
     return Logs.read(log, LIMITS).stream()
-        .map(
-            entry ->
-                entry instanceof LogEntry.Broken broken
-                    ? broken.place() + ": " + broken.reason()
-                    : ((LogEntry.Event) entry).streamId())
+        .map(entry ->
+            entry instanceof LogEntry.Broken broken
+                ? broken.place() + ": " + broken.reason()
+                : ((LogEntry.Event) entry).streamId())
         .toList();
   }
 

@@ -146,14 +146,13 @@ public final class ApiCluster {
     assertThat(post(0, EXPIRY + "/pause", "{}").status()).isEqualTo(200);
     try {
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          get(0, "/api/subscriptions")
-                              .json()
-                              .at("/subscriptions/1/instances")
-                              .findValuesAsText("state"))
-                      .containsOnly("PAUSED"));
+          .untilAsserted(() ->
+              assertThat(
+                      get(0, "/api/subscriptions")
+                          .json()
+                          .at("/subscriptions/1/instances")
+                          .findValuesAsText("state"))
+                  .containsOnly("PAUSED"));
       action.run();
     } finally {
       assertThat(post(0, EXPIRY + "/resume", "{}").status()).isEqualTo(200);

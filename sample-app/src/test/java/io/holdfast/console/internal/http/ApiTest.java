@@ -399,13 +399,12 @@ class ApiTest {
     JsonNode paid = api.get(0, orders + "/state?version=2").json();
     assertThat(paid.path("state").path("status").asText()).isEqualTo("PAID");
     await()
-        .untilAsserted(
-            () -> {
-              Answer row = api.get(0, orders);
-              assertThat(row.status()).isEqualTo(200);
-              assertThat(row.json().path("state").path("status").asText()).isEqualTo("RETURNED");
-              assertThat(row.json().path("state").path("refunded").asInt()).isEqualTo(6_000);
-            });
+        .untilAsserted(() -> {
+          Answer row = api.get(0, orders);
+          assertThat(row.status()).isEqualTo(200);
+          assertThat(row.json().path("state").path("status").asText()).isEqualTo("RETURNED");
+          assertThat(row.json().path("state").path("refunded").asInt()).isEqualTo(6_000);
+        });
     assertThat(api.get(1, "/api/orders?limit=500").response().body()).contains(order);
   }
 
@@ -496,16 +495,15 @@ class ApiTest {
     api.post(0, path, "{\"type\":\"A\"}");
 
     await()
-        .untilAsserted(
-            () -> {
-              JsonNode cluster = api.get(1, "/api/cluster").json();
-              List<String> addresses = new ArrayList<>();
-              cluster
-                  .path("members")
-                  .forEach(member -> addresses.add(member.path("httpAddress").asText()));
-              assertThat(addresses)
-                  .containsExactlyInAnyOrder(api.node(0).toString(), api.node(1).toString());
-            });
+        .untilAsserted(() -> {
+          JsonNode cluster = api.get(1, "/api/cluster").json();
+          List<String> addresses = new ArrayList<>();
+          cluster
+              .path("members")
+              .forEach(member -> addresses.add(member.path("httpAddress").asText()));
+          assertThat(addresses)
+              .containsExactlyInAnyOrder(api.node(0).toString(), api.node(1).toString());
+        });
     JsonNode owner =
         await()
             .until(

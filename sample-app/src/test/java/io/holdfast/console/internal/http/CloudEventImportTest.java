@@ -310,9 +310,8 @@ class CloudEventImportTest {
         if (strict) {
           assertThat(content(imported))
               .as("seed %d", seed)
-              .allSatisfy(
-                  (stream, ids) ->
-                      assertWhole(ids, before.getOrDefault(stream, List.of()), log, stream));
+              .allSatisfy((stream, ids) ->
+                  assertWhole(ids, before.getOrDefault(stream, List.of()), log, stream));
         }
 
         run(imported, log, window, PLAIN);

@@ -96,17 +96,16 @@ class DamageApiTest {
             "streams",
             "/api/latest-events?category=hurt",
             "events")
-        .forEach(
-            (path, list) -> {
-              Answer answer = api.send(api.request(1, path));
-              assertThat(answer.status()).as(path).isEqualTo(200);
-              assertThat(answer.json().path(list).findValuesAsText("streamId"))
-                  .contains("hurt-before", "hurt-after");
-              assertThat(answer.json().path("unreadable"))
-                  .filteredOn(event -> event.path("streamId").asText().equals(DAMAGED))
-                  .singleElement()
-                  .satisfies(event -> assertDamage(event.path("problem")));
-            });
+        .forEach((path, list) -> {
+          Answer answer = api.send(api.request(1, path));
+          assertThat(answer.status()).as(path).isEqualTo(200);
+          assertThat(answer.json().path(list).findValuesAsText("streamId"))
+              .contains("hurt-before", "hurt-after");
+          assertThat(answer.json().path("unreadable"))
+              .filteredOn(event -> event.path("streamId").asText().equals(DAMAGED))
+              .singleElement()
+              .satisfies(event -> assertDamage(event.path("problem")));
+        });
   }
 
   @Test

@@ -104,9 +104,8 @@ final class InMemoryNode {
           path(
               "event-streams",
               () ->
-                  answer(
-                      request ->
-                          CompletableFuture.completedFuture(Answers.ok(eventStreams.json())))),
+                  answer(request ->
+                      CompletableFuture.completedFuture(Answers.ok(eventStreams.json())))),
           new LiveRoutes(node.store, eventStreams).route(),
           new LatestEvents(new FeedParts(system, node.store, settings.searchTime())).route(),
           new TransferRoutes(system, node.store, bodies, new StreamList(system), plot, settings)

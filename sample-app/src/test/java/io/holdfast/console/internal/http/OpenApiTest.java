@@ -32,13 +32,10 @@ class OpenApiTest {
 
   static Stream<Arguments> operations() throws IOException {
     return document().path("paths").properties().stream()
-        .flatMap(
-            path ->
-                METHODS.stream()
-                    .map(
-                        method ->
-                            Arguments.of(
-                                method, path.getKey(), isDescribed(path.getValue(), method))));
+        .flatMap(path ->
+            METHODS.stream()
+                .map(method ->
+                    Arguments.of(method, path.getKey(), isDescribed(path.getValue(), method))));
   }
 
   /** Without a body, with a content type that no route takes, so that nothing happens. */

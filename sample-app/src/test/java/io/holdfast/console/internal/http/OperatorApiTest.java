@@ -63,11 +63,10 @@ class OperatorApiTest {
     String stream = "order-" + unique;
     append(stream, "[{\"type\":\"OrderPaid\",\"data\":{\"amount\":1}},{\"type\":\"OrderPaid\"}]");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(texts(get(SUBSCRIPTION + "/parked").path("events"), "streamId"))
-                    .filteredOn(stream::equals)
-                    .hasSize(2));
+        .untilAsserted(() ->
+            assertThat(texts(get(SUBSCRIPTION + "/parked").path("events"), "streamId"))
+                .filteredOn(stream::equals)
+                .hasSize(2));
     assertThat(texts(get(SUBSCRIPTION + "/parked").path("events"), "error"))
         .anySatisfy(error -> assertThat(error).startsWith("field 'currency'"));
 
@@ -89,10 +88,9 @@ class OperatorApiTest {
     append(order, "{\"type\":\"OrderCancelled\",\"data\":{\"reason\":\"r\",\"refund\":0}}");
 
     await()
-        .untilAsserted(
-            () ->
-                assertThat(get("/api/orders/" + order).at("/state/status").asText())
-                    .isEqualTo("CANCELLED"));
+        .untilAsserted(() ->
+            assertThat(get("/api/orders/" + order).at("/state/status").asText())
+                .isEqualTo("CANCELLED"));
     post(
         SUBSCRIPTION + "/parked/discard",
         "{\"events\":[{\"streamId\":\"%s\",\"version\":1}]}".formatted(order));
@@ -107,12 +105,11 @@ class OperatorApiTest {
             .formatted("p".repeat(10_000));
     append(order, String.format(Locale.ROOT, "[%1$s,%1$s]", shipped));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(get(SUBSCRIPTION + "/parked").path("events"))
-                    .filteredOn(event -> event.path("streamId").asText().equals(order))
-                    .extracting(event -> event.path("error").asText())
-                    .containsExactly("the order is too large for the list of orders"));
+        .untilAsserted(() ->
+            assertThat(get(SUBSCRIPTION + "/parked").path("events"))
+                .filteredOn(event -> event.path("streamId").asText().equals(order))
+                .extracting(event -> event.path("error").asText())
+                .containsExactly("the order is too large for the list of orders"));
     assertThat(get("/api/orders/" + order).path("version").asInt()).isEqualTo(1);
     post(
         SUBSCRIPTION + "/parked/discard",
@@ -140,23 +137,19 @@ class OperatorApiTest {
     }
     awaitState("RUNNING");
     await()
-        .untilAsserted(
-            () -> {
-              Answer parked = api.get(1, "/api/orders/order-" + unique + "?minVersion=1");
-              assertThat(parked.status()).as(parked::toString).isEqualTo(422);
-              assertThat(parked.json().path("version").asInt()).isEqualTo(1);
-            });
+        .untilAsserted(() -> {
+          Answer parked = api.get(1, "/api/orders/order-" + unique + "?minVersion=1");
+          assertThat(parked.status()).as(parked::toString).isEqualTo(422);
+          assertThat(parked.json().path("version").asInt()).isEqualTo(1);
+        });
   }
 
   private static void awaitState(String state) {
     await()
-        .untilAsserted(
-            () -> {
-              JsonNode subscription = get("/api/subscriptions").path("subscriptions").get(0);
-              assertThat(texts(subscription.path("instances"), "state"))
-                  .hasSize(4)
-                  .containsOnly(state);
-            });
+        .untilAsserted(() -> {
+          JsonNode subscription = get("/api/subscriptions").path("subscriptions").get(0);
+          assertThat(texts(subscription.path("instances"), "state")).hasSize(4).containsOnly(state);
+        });
   }
 
   @Test

@@ -104,19 +104,18 @@ class OrderExpiryApiTest {
             "{\"type\":\"OrderPlaced\",\"data\":[]}",
             "{\"type\":\"OrderCancelled\"}",
             "{\"type\":\"Expire\",\"data\":{}}");
-    api.whileNoOrderExpires(
-        () -> {
-          created(place(order + "-paid", 1));
-          created(api.post(1, "/api/orders/" + order + "-paid/pay", PAY));
-          created(place(order + "-closed", 1));
-          assertThat(api.post(1, "/api/streams/" + order + "-closed/close", "{}").status())
-              .isEqualTo(200);
-          for (int i = 0; i < foreign.size(); i++) {
-            created(place(order + "-" + i, 1));
-            created(api.post(1, "/api/streams/" + order + "-" + i, foreign.get(i)));
-          }
-          created(place(order, 1));
-        });
+    api.whileNoOrderExpires(() -> {
+      created(place(order + "-paid", 1));
+      created(api.post(1, "/api/orders/" + order + "-paid/pay", PAY));
+      created(place(order + "-closed", 1));
+      assertThat(api.post(1, "/api/streams/" + order + "-closed/close", "{}").status())
+          .isEqualTo(200);
+      for (int i = 0; i < foreign.size(); i++) {
+        created(place(order + "-" + i, 1));
+        created(api.post(1, "/api/streams/" + order + "-" + i, foreign.get(i)));
+      }
+      created(place(order, 1));
+    });
 
     awaitCancelled("/api/orders/" + order + "/state");
     // A deadline leaves its slot only after it has succeeded.

@@ -413,12 +413,11 @@ class ServerTest {
       assertThat(RawHttp.send(small, request).status()).isEqualTo(200);
     }
     await()
-        .untilAsserted(
-            () -> {
-              try (Socket later = openElsewhere(small, request)) {
-                assertThat(answer(later)).startsWith("HTTP/1.1 200 ").hasSizeGreaterThan(1_000_000);
-              }
-            });
+        .untilAsserted(() -> {
+          try (Socket later = openElsewhere(small, request)) {
+            assertThat(answer(later)).startsWith("HTTP/1.1 200 ").hasSizeGreaterThan(1_000_000);
+          }
+        });
   }
 
   @Test
@@ -516,14 +515,10 @@ class ServerTest {
     for (int i = 0; i < 10; i++) {
       await()
           .ignoreExceptionsInstanceOf(Problem.class)
-          .until(
-              () ->
-                  Patience.get(
-                              streams
-                                  .limited(request, Source.single(1))
-                                  .runWith(Sink.seq(), system))
-                          .size()
-                      == 1);
+          .until(() ->
+              Patience.get(streams.limited(request, Source.single(1)).runWith(Sink.seq(), system))
+                      .size()
+                  == 1);
     }
   }
 

@@ -153,14 +153,13 @@ class SlowReadersTest {
       }
       // A slow machine needs more rounds.
       await()
-          .until(
-              () -> {
-                for (Reader reader : readers) {
-                  reader.take();
-                }
-                return readers.stream().noneMatch(reader -> reader.status.startsWith("waiting"))
-                    && readers.stream().anyMatch(Reader::isServed);
-              });
+          .until(() -> {
+            for (Reader reader : readers) {
+              reader.take();
+            }
+            return readers.stream().noneMatch(reader -> reader.status.startsWith("waiting"))
+                && readers.stream().anyMatch(Reader::isServed);
+          });
       assertThat(readers)
           .allMatch(reader -> reader.status.contains(" 200 ") || reader.status.contains(" 429 "));
     } finally {

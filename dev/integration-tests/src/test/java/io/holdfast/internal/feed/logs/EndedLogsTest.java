@@ -36,11 +36,10 @@ class EndedLogsTest {
         assertThat(logs.latest(writer, 1)).isPresent();
       }
       await()
-          .until(
-              () -> {
-                get(logs.readWriters());
-                return logs.latest(writer, 1).isEmpty();
-              });
+          .until(() -> {
+            get(logs.readWriters());
+            return logs.latest(writer, 1).isEmpty();
+          });
     }
   }
 }

@@ -66,13 +66,10 @@ public final class Reimport {
         .filter(name -> !IGNORED.contains(name))
         .filter(name -> !isSame(name, inLog.path(name), inStore.path(name)))
         .findFirst()
-        .map(
-            name ->
-                "'%s' is %s in the store, and %s in the log"
-                    .formatted(
-                        Attributes.shown(name),
-                        shown(inStore.path(name)),
-                        shown(inLog.path(name))));
+        .map(name ->
+            "'%s' is %s in the store, and %s in the log"
+                .formatted(
+                    Attributes.shown(name), shown(inStore.path(name)), shown(inLog.path(name))));
   }
 
   static ObjectNode exported(

@@ -44,14 +44,13 @@ public record StreamImporter(
    */
   public CompletionStage<AppendOutcome> appendOrRecognize(NewEvent<JsonNode> event, long version) {
     return append(List.of(event), version)
-        .thenCompose(
-            outcome -> {
-              Optional<NewEvent<JsonNode>> former =
-                  isTaken(version, outcome) ? Reimport.formerly(event) : Optional.empty();
-              return former.isPresent()
-                  ? append(List.of(former.get()), version)
-                  : CompletableFuture.completedFuture(outcome);
-            });
+        .thenCompose(outcome -> {
+          Optional<NewEvent<JsonNode>> former =
+              isTaken(version, outcome) ? Reimport.formerly(event) : Optional.empty();
+          return former.isPresent()
+              ? append(List.of(former.get()), version)
+              : CompletableFuture.completedFuture(outcome);
+        });
   }
 
   /** Whether the stream has another event after this version. */
@@ -64,19 +63,16 @@ public record StreamImporter(
       List<NewEvent<JsonNode>> events, long version, int number) {
     return sender
         .send(events.stream().<NewEvent<?>>map(PayloadTypes::toAppend).toList(), version)
-        .thenCompose(
-            outcome -> {
-              if (number < MAX_ATTEMPTS
-                  && outcome.failure().filter(StreamImporter::isTemporary).isPresent()) {
-                onRetry.accept(outcome.failure().orElseThrow(), number);
-                return Clocks.system()
-                    .pause(
-                        Duration.ofMillis(
-                            Math.min(maxBackoffMillis, BASE_BACKOFF_MILLIS << number)))
-                    .thenCompose(now -> attempt(events, version, number + 1));
-              }
-              return CompletableFuture.completedFuture(outcome);
-            });
+        .thenCompose(outcome -> {
+          if (number < MAX_ATTEMPTS
+              && outcome.failure().filter(StreamImporter::isTemporary).isPresent()) {
+            onRetry.accept(outcome.failure().orElseThrow(), number);
+            return Clocks.system()
+                .pause(Duration.ofMillis(Math.min(maxBackoffMillis, BASE_BACKOFF_MILLIS << number)))
+                .thenCompose(now -> attempt(events, version, number + 1));
+          }
+          return CompletableFuture.completedFuture(outcome);
+        });
   }
 
   private static boolean isTemporary(EventStoreException failure) {

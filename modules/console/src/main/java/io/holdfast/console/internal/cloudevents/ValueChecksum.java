@@ -49,11 +49,10 @@ final class ValueChecksum {
     if (json.isObject()) {
       json.properties().stream()
           .sorted(Map.Entry.comparingByKey())
-          .forEachOrdered(
-              member -> {
-                sum.add(member.getKey());
-                add(member.getValue());
-              });
+          .forEachOrdered(member -> {
+            sum.add(member.getKey());
+            add(member.getValue());
+          });
     } else if (json.isArray()) {
       json.forEach(this::add);
     } else if (json.isNumber()) {

@@ -73,11 +73,10 @@ public final class Answers {
       ActorSystem<?> system, Source<ByteString, NotUsed> lines, Pieces.Heartbeat emptyLine) {
     AtomicBoolean hasBegun = new AtomicBoolean();
     Flow<ByteString, ByteString, NotUsed> beginning =
-        Flow.fromFunction(
-            bytes -> {
-              hasBegun.set(true);
-              return bytes;
-            });
+        Flow.fromFunction(bytes -> {
+          hasBegun.set(true);
+          return bytes;
+        });
     // A failure must not reach the pieces, or it cuts a line. An empty line begins a response, too.
     Source<ByteString, NotUsed> told = orProblem(lines.via(beginning), hasBegun::get);
     return begun(system, told.via(new Pieces(emptyLine)).via(beginning)).thenApply(Answers::lines);

@@ -39,14 +39,11 @@ public final class AppendPlot {
   /** Measures an append to one stream, or to several. */
   <T> CompletionStage<T> measure(CompletionStage<T> append) {
     long startNanos = System.nanoTime();
-    return append.whenComplete(
-        (outcome, failure) -> {
-          if (outcome instanceof AppendOutcome.Stored
-              || outcome instanceof AppendAllOutcome.Stored) {
-            latencyMicros.recordValue(
-                TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos));
-          }
-        });
+    return append.whenComplete((outcome, failure) -> {
+      if (outcome instanceof AppendOutcome.Stored || outcome instanceof AppendAllOutcome.Stored) {
+        latencyMicros.recordValue(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos));
+      }
+    });
   }
 
   private synchronized void point() {

@@ -176,12 +176,11 @@ final class CloudEventImport {
   private CompletionStage<Boolean> append(String streamId, Part part) {
     return new ImportWindow(store, streamId, options, count, plot)
         .append(part.events(), part.versionBefore())
-        .thenApply(
-            isStored -> {
-              if (!isStored) {
-                versions.put(hash(streamId), ENDED);
-              }
-              return isStored;
-            });
+        .thenApply(isStored -> {
+          if (!isStored) {
+            versions.put(hash(streamId), ENDED);
+          }
+          return isStored;
+        });
   }
 }

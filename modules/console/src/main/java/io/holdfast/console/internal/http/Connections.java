@@ -169,11 +169,10 @@ final class Connections extends Inet.AbstractSocketOptionV2 {
     Connection connection =
         request
             .getAttribute(AttributeKeys.remoteAddress)
-            .flatMap(
-                remote ->
-                    remote
-                        .getAddress()
-                        .map(address -> open.get(new InetSocketAddress(address, remote.getPort()))))
+            .flatMap(remote ->
+                remote
+                    .getAddress()
+                    .map(address -> open.get(new InetSocketAddress(address, remote.getPort()))))
             .orElse(null);
     Exchange exchange = new Exchange(connection);
     if (connection != null) {

@@ -95,20 +95,19 @@ final class ConversationSearch {
   private CompletionStage<Side> read(EventSearch search, Side before) {
     return (before.cursor().isEmpty() ? search : search.continueFrom(before.cursor()))
         .readPage(store)
-        .thenCompose(
-            page -> {
-              offer(page);
-              Side side =
-                  new Side(
-                      page.continueFrom().orElse(DONE),
-                      before.searched() + page.examined(),
-                      page.searchedTo());
-              boolean ends =
-                  side.isDone()
-                      || side.searched() >= MAX_EVENTS_PER_SIDE
-                      || System.nanoTime() - endNanos > 0;
-              return ends ? CompletableFuture.completedFuture(side) : read(search, side);
-            });
+        .thenCompose(page -> {
+          offer(page);
+          Side side =
+              new Side(
+                  page.continueFrom().orElse(DONE),
+                  before.searched() + page.examined(),
+                  page.searchedTo());
+          boolean ends =
+              side.isDone()
+                  || side.searched() >= MAX_EVENTS_PER_SIDE
+                  || System.nanoTime() - endNanos > 0;
+          return ends ? CompletableFuture.completedFuture(side) : read(search, side);
+        });
   }
 
   private synchronized void offer(EventSearch.Page page) {

@@ -69,17 +69,15 @@ public final class EventStreams {
           .retryAfter(5);
     }
     // A response may never be sent, if its client has gone. It counts from when it is sent.
-    return PortableCalls.fromAttributes(
-        attributes -> {
-          Open begun = new Open(request);
-          return begin(begun)
-              ? events.watchTermination(
-                  (before, ended) -> {
-                    ended.whenComplete((done, failure) -> end(begun));
-                    return before;
-                  })
-              : Source.<T>empty();
-        });
+    return PortableCalls.fromAttributes(attributes -> {
+      Open begun = new Open(request);
+      return begin(begun)
+          ? events.watchTermination((before, ended) -> {
+            ended.whenComplete((done, failure) -> end(begun));
+            return before;
+          })
+          : Source.<T>empty();
+    });
   }
 
   private synchronized boolean hasRoom(String client) {

@@ -108,13 +108,12 @@ final class FeedParts {
               return new Part(part.events(), part.offset(), true);
             },
             system)
-        .thenApply(
-            part -> {
-              if (part.events() == 0 && !part.isEnd()) {
-                throw tooSlow();
-              }
-              return part;
-            });
+        .thenApply(part -> {
+          if (part.events() == 0 && !part.isEnd()) {
+            throw tooSlow();
+          }
+          return part;
+        });
   }
 
   Duration maxTime() {
@@ -137,11 +136,10 @@ final class FeedParts {
     AtomicReference<FeedOffset> last = new AtomicReference<>(from);
     return store
         .readAll(filter, from)
-        .<Item>map(
-            next -> {
-              last.set(next.offset());
-              return new Read(next.event(), next.offset());
-            })
+        .<Item>map(next -> {
+          last.set(next.offset());
+          return new Read(next.event(), next.offset());
+        })
         .recoverWithRetries(
             1,
             PortableCalls.<Throwable, Throwable, Graph<SourceShape<Item>, NotUsed>>partial(

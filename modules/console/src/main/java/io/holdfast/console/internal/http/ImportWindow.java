@@ -54,11 +54,10 @@ final class ImportWindow {
         options.dryRun() || options.strict()
             ? compare(events, version)
             : together(events, version)
-                .thenCompose(
-                    outcome ->
-                        isAboutEvents(outcome)
-                            ? compare(events, version)
-                            : completed(isStored(events, version, outcome)));
+                .thenCompose(outcome ->
+                    isAboutEvents(outcome)
+                        ? compare(events, version)
+                        : completed(isStored(events, version, outcome)));
     return done.exceptionally(
         failure -> fail(events, String.valueOf(Failures.problem(failure).getMessage())));
   }
@@ -75,26 +74,24 @@ final class ImportWindow {
   private CompletionStage<Boolean> compare(List<LogEvent> events, long version) {
     return store
         .getStreamInfo(streamId)
-        .thenCompose(
-            stream -> {
-              int stored = within(events, stream.version() - version);
-              if (stored > 0 && !stream.exists()) {
-                return completed(
-                    fail(
-                        events,
-                        "the events of stream '%s' were deleted, up to version %s"
-                            .formatted(streamId, stream.version())));
-              }
-              // Deleted events cannot be compared. Those after them can.
-              int deleted = within(events, stream.firstVersion() - 1 - version);
-              count.repeated(deleted);
-              return inParts(events.subList(deleted, stored), version + deleted)
-                  .thenCompose(
-                      same ->
-                          same
-                              ? add(events.subList(stored, events.size()), version + stored, stream)
-                              : completed(false));
-            });
+        .thenCompose(stream -> {
+          int stored = within(events, stream.version() - version);
+          if (stored > 0 && !stream.exists()) {
+            return completed(
+                fail(
+                    events,
+                    "the events of stream '%s' were deleted, up to version %s"
+                        .formatted(streamId, stream.version())));
+          }
+          // Deleted events cannot be compared. Those after them can.
+          int deleted = within(events, stream.firstVersion() - 1 - version);
+          count.repeated(deleted);
+          return inParts(events.subList(deleted, stored), version + deleted)
+              .thenCompose(same ->
+                  same
+                      ? add(events.subList(stored, events.size()), version + stored, stream)
+                      : completed(false));
+        });
   }
 
   private static int within(List<LogEvent> events, long number) {
@@ -127,19 +124,17 @@ final class ImportWindow {
           .thenApply(outcome -> isStored(events, version, outcome));
     }
     return together(events, version)
-        .thenCompose(
-            outcome -> {
-              if (!isAboutEvents(outcome)) {
-                return completed(isStored(events, version, outcome));
-              }
-              int half = events.size() / 2;
-              return inParts(events.subList(0, half), version)
-                  .thenCompose(
-                      done ->
-                          done
-                              ? inParts(events.subList(half, events.size()), version + half)
-                              : completed(false));
-            });
+        .thenCompose(outcome -> {
+          if (!isAboutEvents(outcome)) {
+            return completed(isStored(events, version, outcome));
+          }
+          int half = events.size() / 2;
+          return inParts(events.subList(0, half), version)
+              .thenCompose(done ->
+                  done
+                      ? inParts(events.subList(half, events.size()), version + half)
+                      : completed(false));
+        });
   }
 
   /** A stored event with other attributes is a failure, but leaves the next versions free. */

@@ -48,21 +48,19 @@ final class LatestEvents extends Responder {
     int limit = (int) parameters.number("limit", 1, MAX_LIMIT).orElse(DEFAULT_LIMIT);
     Range range = range(LiveRoutes.filter(parameters), parameters.text("before"));
     return feed.findLast(range, limit)
-        .thenCompose(
-            begin -> {
-              Page page = new Page(limit, begin);
-              UnreadableEvents unreadable = new UnreadableEvents();
-              return feed.read(range, FeedParts.offset(begin), MAX_READ, page::add, unreadable)
-                  .thenApply(
-                      part -> {
-                        if (!part.isEnd()) {
-                          throw feed.tooSlow();
-                        }
-                        ObjectNode json = page.json().put("offset", part.offset().toString());
-                        json.set("unreadable", unreadable.json());
-                        return Answers.ok(json);
-                      });
-            });
+        .thenCompose(begin -> {
+          Page page = new Page(limit, begin);
+          UnreadableEvents unreadable = new UnreadableEvents();
+          return feed.read(range, FeedParts.offset(begin), MAX_READ, page::add, unreadable)
+              .thenApply(part -> {
+                if (!part.isEnd()) {
+                  throw feed.tooSlow();
+                }
+                ObjectNode json = page.json().put("offset", part.offset().toString());
+                json.set("unreadable", unreadable.json());
+                return Answers.ok(json);
+              });
+        });
   }
 
   /**

@@ -69,15 +69,13 @@ final class LifecycleRoutes extends Responder {
 
   private Route changing(
       List<String> members, BiFunction<HttpRequest, JsonNode, CompletionStage<StreamInfo>> change) {
-    return post(
-        () ->
-            answer(
-                request ->
-                    bodies.withJson(
-                        request,
-                        body ->
-                            info(change.apply(request, ApiJson.readObject(body, members)))
-                                .exceptionallyCompose(LifecycleRoutes::failed))));
+    return post(() ->
+        answer(request ->
+            bodies.withJson(
+                request,
+                body ->
+                    info(change.apply(request, ApiJson.readObject(body, members)))
+                        .exceptionallyCompose(LifecycleRoutes::failed))));
   }
 
   private CompletionStage<StreamInfo> truncate(String id, HttpRequest request, JsonNode body) {

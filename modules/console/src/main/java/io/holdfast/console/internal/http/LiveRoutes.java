@@ -80,22 +80,21 @@ final class LiveRoutes extends Responder {
     // in flight.
     return store
         .getStreamVersion(id)
-        .thenApply(
-            version -> {
-              if (seen > version) {
-                throw Problem.badRequest(
-                        "the stream has not had this version, after which to begin; it may be of another store, and events would be left out. Begin without it")
-                    .with("value", seen)
-                    .with("streamId", id)
-                    .with("currentVersion", version);
-              }
-              return live(
-                  request,
-                  Long.toString(seen),
-                  store
-                      .subscribeToStream(id, seen + 1)
-                      .map(event -> sent(event, Long.toString(event.version()))));
-            });
+        .thenApply(version -> {
+          if (seen > version) {
+            throw Problem.badRequest(
+                    "the stream has not had this version, after which to begin; it may be of another store, and events would be left out. Begin without it")
+                .with("value", seen)
+                .with("streamId", id)
+                .with("currentVersion", version);
+          }
+          return live(
+              request,
+              Long.toString(seen),
+              store
+                  .subscribeToStream(id, seen + 1)
+                  .map(event -> sent(event, Long.toString(event.version()))));
+        });
   }
 
   private static long version(String lastEventId) {
@@ -115,14 +114,13 @@ final class LiveRoutes extends Responder {
     // a response that has started.
     return store
         .findOffset(from)
-        .thenApply(
-            begin ->
-                live(
-                    request,
-                    begin.toString(),
-                    store
-                        .subscribeAll(filter, begin)
-                        .map(event -> sent(event.event(), event.offset().toString()))));
+        .thenApply(begin ->
+            live(
+                request,
+                begin.toString(),
+                store
+                    .subscribeAll(filter, begin)
+                    .map(event -> sent(event.event(), event.offset().toString()))));
   }
 
   /** A place in the feed, as requests name it. */

@@ -71,25 +71,23 @@ final class NodeCertificate {
 
   /** For the connections of clients to this node. */
   HttpsConnectionContext forClients() {
-    return ConnectionContext.httpsServer(
-        () -> {
-          SSLEngine engine = context().createSSLEngine();
-          engine.setUseClientMode(false);
-          return engine;
-        });
+    return ConnectionContext.httpsServer(() -> {
+      SSLEngine engine = context().createSSLEngine();
+      engine.setUseClientMode(false);
+      return engine;
+    });
   }
 
   /** For the connections of this node to other nodes. */
   HttpsConnectionContext forNodes() {
-    return ConnectionContext.httpsClient(
-        (host, port) -> {
-          SSLEngine engine = context().createSSLEngine(host, port);
-          engine.setUseClientMode(true);
-          SSLParameters parameters = engine.getSSLParameters();
-          parameters.setEndpointIdentificationAlgorithm("HTTPS");
-          engine.setSSLParameters(parameters);
-          return engine;
-        });
+    return ConnectionContext.httpsClient((host, port) -> {
+      SSLEngine engine = context().createSSLEngine(host, port);
+      engine.setUseClientMode(true);
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      engine.setSSLParameters(parameters);
+      return engine;
+    });
   }
 
   private synchronized SSLContext context() {

@@ -58,12 +58,11 @@ public final class PageFiles extends Responder {
             : null;
     return bytes == null
         ? reject()
-        : withRangeSupport(
-            () ->
-                complete(
-                    HttpResponse.create()
-                        .addHeaders(PAGE_HEADERS)
-                        .withEntity(defaultContentTypeResolver().resolve(path), bytes)));
+        : withRangeSupport(() ->
+            complete(
+                HttpResponse.create()
+                    .addHeaders(PAGE_HEADERS)
+                    .withEntity(defaultContentTypeResolver().resolve(path), bytes)));
   }
 
   private @Nullable ByteString read(String path) {

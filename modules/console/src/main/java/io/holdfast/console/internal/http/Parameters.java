@@ -25,13 +25,12 @@ public final class Parameters {
     Query query = request.getUri().query();
     query
         .toList()
-        .forEach(
-            parameter -> {
-              if (values.putIfAbsent(parameter.first(), parameter.second()) != null) {
-                throw Problem.badRequest("parameter %s twice".formatted(parameter.first()))
-                    .with("value", parameter.second());
-              }
-            });
+        .forEach(parameter -> {
+          if (values.putIfAbsent(parameter.first(), parameter.second()) != null) {
+            throw Problem.badRequest("parameter %s twice".formatted(parameter.first()))
+                .with("value", parameter.second());
+          }
+        });
   }
 
   /**

@@ -56,16 +56,15 @@ final class ProcessRoutes extends Responder {
   private CompletionStage<HttpResponse> managers() {
     return subscriptions
         .names()
-        .thenApply(
-            names -> {
-              ObjectNode json = ApiJson.MAPPER.createObjectNode();
-              ArrayNode managers = json.putArray("managers");
-              names.stream()
-                  .flatMap(name -> ProcessReader.managerOf(name).stream())
-                  .sorted()
-                  .forEach(managers::add);
-              return Answers.ok(json);
-            });
+        .thenApply(names -> {
+          ObjectNode json = ApiJson.MAPPER.createObjectNode();
+          ArrayNode managers = json.putArray("managers");
+          names.stream()
+              .flatMap(name -> ProcessReader.managerOf(name).stream())
+              .sorted()
+              .forEach(managers::add);
+          return Answers.ok(json);
+        });
   }
 
   private CompletionStage<HttpResponse> deadlines(String manager, HttpRequest request) {
@@ -74,31 +73,29 @@ final class ProcessRoutes extends Responder {
         running.find(store.config(), manager).flatMap(view -> view.waitsFor().get()).orElse(null);
     return reader(manager)
         .deadlines(skipped, PAGE)
-        .thenApply(
-            page -> {
-              ObjectNode json = ApiJson.MAPPER.createObjectNode().put("complete", page.complete());
-              json.putArray("deadlines")
-                  .addAll(page.deadlines().stream().map(ProcessRoutes::json).toList());
-              return Answers.ok(
-                  json.put("next", page.hasMore() ? (Integer) (skipped + PAGE) : null)
-                      .put("waitsFor", waitsFor));
-            });
+        .thenApply(page -> {
+          ObjectNode json = ApiJson.MAPPER.createObjectNode().put("complete", page.complete());
+          json.putArray("deadlines")
+              .addAll(page.deadlines().stream().map(ProcessRoutes::json).toList());
+          return Answers.ok(
+              json.put("next", page.hasMore() ? (Integer) (skipped + PAGE) : null)
+                  .put("waitsFor", waitsFor));
+        });
   }
 
   private CompletionStage<HttpResponse> process(String manager, String id) {
     return reader(manager)
         .process(id)
-        .thenCompose(
-            process -> {
-              if (process.version() == 0) {
-                throw Problem.notFound("this manager has no such process; ids are case-sensitive")
-                    .with("value", id);
-              }
-              // The manager may read the whole stream, so a long one is left alone.
-              return showsStates && process.complete()
-                  ? withState(process, manager, id)
-                  : CompletableFuture.completedFuture(json(process));
-            })
+        .thenCompose(process -> {
+          if (process.version() == 0) {
+            throw Problem.notFound("this manager has no such process; ids are case-sensitive")
+                .with("value", id);
+          }
+          // The manager may read the whole stream, so a long one is left alone.
+          return showsStates && process.complete()
+              ? withState(process, manager, id)
+              : CompletableFuture.completedFuture(json(process));
+        })
         .thenCombine(reader(manager).waitingEvents(id), ProcessRoutes::withWaitingEvents)
         .thenApply(Answers::ok);
   }
@@ -121,19 +118,17 @@ final class ProcessRoutes extends Responder {
     ObjectNode json = json(process);
     return running
         .find(store.config(), manager)
-        .map(
-            view ->
-                view.states()
-                    .at(ReadOnlyStore.decodingLike(store, view.store()), id, process.version()))
+        .map(view ->
+            view.states()
+                .at(ReadOnlyStore.decodingLike(store, view.store()), id, process.version()))
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
-        .handle(
-            (found, failure) -> {
-              if (failure != null) {
-                return json.put("stateError", Failures.problem(failure).getMessage());
-              }
-              found.ifPresent(state -> json.set("state", ShownPayloads.ofObject(state)));
-              return json;
-            });
+        .handle((found, failure) -> {
+          if (failure != null) {
+            return json.put("stateError", Failures.problem(failure).getMessage());
+          }
+          found.ifPresent(state -> json.set("state", ShownPayloads.ofObject(state)));
+          return json;
+        });
   }
 
   private ProcessReader reader(String manager) {

@@ -79,31 +79,29 @@ final class RecentStreams extends Responder {
     String search = parameters.text("search").toLowerCase(Locale.ROOT);
     Predicate<String> isShown = StreamList.shownIds(parameters);
     return update()
-        .thenApply(
-            done -> {
-              List<Change> all = changes.latestFirst();
-              List<Change> found =
-                  all.stream()
-                      .filter(change -> isShown.test(change.streamId()))
-                      .filter(change -> change.streamId().toLowerCase(Locale.ROOT).contains(search))
-                      .toList();
-              List<Change> ofCategory =
-                  parameters.has("category")
-                      ? found.stream()
-                          .filter(change -> change.category().equals(parameters.text("category")))
-                          .toList()
-                      : found;
-              ObjectNode json = ApiJson.MAPPER.createObjectNode();
-              json.set(
-                  "streams", streams(ofCategory.subList(0, Math.min(limit, ofCategory.size()))));
-              json.put("total", ofCategory.size());
-              json.set("categories", categories(found));
-              Instant since =
-                  changes.hasForgotten() && !all.isEmpty() ? all.get(all.size() - 1).at() : begin;
-              json.put("since", Objects.toString(since, null));
-              json.set("unreadable", unreadable.json());
-              return Answers.ok(json.put("behind", isBehind));
-            });
+        .thenApply(done -> {
+          List<Change> all = changes.latestFirst();
+          List<Change> found =
+              all.stream()
+                  .filter(change -> isShown.test(change.streamId()))
+                  .filter(change -> change.streamId().toLowerCase(Locale.ROOT).contains(search))
+                  .toList();
+          List<Change> ofCategory =
+              parameters.has("category")
+                  ? found.stream()
+                      .filter(change -> change.category().equals(parameters.text("category")))
+                      .toList()
+                  : found;
+          ObjectNode json = ApiJson.MAPPER.createObjectNode();
+          json.set("streams", streams(ofCategory.subList(0, Math.min(limit, ofCategory.size()))));
+          json.put("total", ofCategory.size());
+          json.set("categories", categories(found));
+          Instant since =
+              changes.hasForgotten() && !all.isEmpty() ? all.get(all.size() - 1).at() : begin;
+          json.put("since", Objects.toString(since, null));
+          json.set("unreadable", unreadable.json());
+          return Answers.ok(json.put("behind", isBehind));
+        });
   }
 
   private static ArrayNode streams(List<Change> changes) {
@@ -129,11 +127,10 @@ final class RecentStreams extends Responder {
             Map.Entry.<String, Long>comparingByValue(Comparator.reverseOrder())
                 .thenComparing(Map.Entry.comparingByKey()))
         .limit(MAX_CATEGORIES)
-        .forEach(
-            category ->
-                json.addObject()
-                    .put("category", category.getKey())
-                    .put("streams", category.getValue()));
+        .forEach(category ->
+            json.addObject()
+                .put("category", category.getKey())
+                .put("streams", category.getValue()));
     return json;
   }
 
@@ -145,11 +142,10 @@ final class RecentStreams extends Responder {
     long askedAtNanos = System.nanoTime();
     last =
         last.exceptionally(failure -> null)
-            .thenCompose(
-                done ->
-                    readAtNanos - askedAtNanos > 0
-                        ? CompletableFuture.completedFuture(null)
-                        : read(System.nanoTime()));
+            .thenCompose(done ->
+                readAtNanos - askedAtNanos > 0
+                    ? CompletableFuture.completedFuture(null)
+                    : read(System.nanoTime()));
     return last;
   }
 
@@ -171,13 +167,12 @@ final class RecentStreams extends Responder {
 
   private CompletionStage<Part> skipAhead() {
     return feed.findLast(Range.all(), ENOUGH_EVENTS)
-        .thenCompose(
-            latest -> {
-              if (latest.filter(readTo::isBefore).isPresent()) {
-                beginAt(latest);
-              }
-              return readOn(MAX_EVENTS);
-            });
+        .thenCompose(latest -> {
+          if (latest.filter(readTo::isBefore).isPresent()) {
+            beginAt(latest);
+          }
+          return readOn(MAX_EVENTS);
+        });
   }
 
   private void beginAt(Optional<Instant> time) {
@@ -190,12 +185,11 @@ final class RecentStreams extends Responder {
 
   private CompletionStage<Part> readOn(int maxEvents) {
     return feed.read(Range.all(), offset, maxEvents, event -> add(Change.of(event)), unreadable)
-        .thenApply(
-            part -> {
-              offset = part.offset();
-              isBehind = !part.isEnd();
-              return part;
-            });
+        .thenApply(part -> {
+          offset = part.offset();
+          isBehind = !part.isEnd();
+          return part;
+        });
   }
 
   private void add(Change change) {

@@ -47,10 +47,8 @@ final class RelatedEvents extends Responder {
         path(
             PathMatchers.segment("streams").slash(PathMatchers.segment()).slash("related"),
             id ->
-                get(
-                    () ->
-                        answer(
-                            request -> find(id, request), "version", "from", "since", "after"))));
+                get(() ->
+                    answer(request -> find(id, request), "version", "from", "since", "after"))));
   }
 
   private CompletionStage<HttpResponse> findId(HttpRequest request) {
@@ -77,24 +75,22 @@ final class RelatedEvents extends Responder {
     ReadStreamOptions itself = ReadStreamOptions.all().fromVersion(version).toVersion(version);
     return store
         .readStream(id, itself)
-        .thenCompose(
-            read -> {
-              StreamDomainEvent<?> event =
-                  read.events().stream()
-                      .findFirst()
-                      .orElseThrow(
-                          () ->
-                              Problem.notFound("the stream has no event with this version")
-                                  .with("value", version));
-              Instant at = event.recordedAt();
-              return parameters.has("from")
-                  ? readFeed(new Conversation(event), LiveRoutes.offset(parameters.text("from")))
-                  : search(
-                      new Conversation(event),
-                      parameters.time("since").orElse(at.minus(BEFORE)),
-                      at,
-                      parameters);
-            });
+        .thenCompose(read -> {
+          StreamDomainEvent<?> event =
+              read.events().stream()
+                  .findFirst()
+                  .orElseThrow(() ->
+                      Problem.notFound("the stream has no event with this version")
+                          .with("value", version));
+          Instant at = event.recordedAt();
+          return parameters.has("from")
+              ? readFeed(new Conversation(event), LiveRoutes.offset(parameters.text("from")))
+              : search(
+                  new Conversation(event),
+                  parameters.time("since").orElse(at.minus(BEFORE)),
+                  at,
+                  parameters);
+        });
   }
 
   private CompletionStage<HttpResponse> search(
@@ -116,14 +112,13 @@ final class RelatedEvents extends Responder {
               searchedTo[0] = event.timestamp();
             },
             unreadable)
-        .thenApply(
-            part -> {
-              Instant end = part.isEnd() ? null : Instant.ofEpochMilli(searchedTo[0]);
-              return Answers.ok(
-                  json(
-                      conversation,
-                      new ConversationSearch.Result(part.events(), end, null, unreadable)));
-            });
+        .thenApply(part -> {
+          Instant end = part.isEnd() ? null : Instant.ofEpochMilli(searchedTo[0]);
+          return Answers.ok(
+              json(
+                  conversation,
+                  new ConversationSearch.Result(part.events(), end, null, unreadable)));
+        });
   }
 
   private static ObjectNode json(Conversation conversation, ConversationSearch.Result result) {

@@ -83,14 +83,13 @@ public final class Server extends AllDirectives {
       ActorSystem<?> system, HttpSettings settings, ServerBuilder server, Route route) {
     Connections connections = new Connections(system, settings);
     return server
-        .adaptSettings(
-            defaults ->
-                defaults
-                    .withSocketOptions(with(defaults.getSocketOptions(), connections))
-                    .withRawRequestUriHeader(true)
-                    .withRemoteAddressAttribute(true)
-                    .withTerminationDeadlineExceededResponse(
-                        Failures.unknown("the node is being stopped").response()))
+        .adaptSettings(defaults ->
+            defaults
+                .withSocketOptions(with(defaults.getSocketOptions(), connections))
+                .withRawRequestUriHeader(true)
+                .withRemoteAddressAttribute(true)
+                .withTerminationDeadlineExceededResponse(
+                    Failures.unknown("the node is being stopped").response()))
         .bindFlow(new Server(connections, new Proxies(settings)).counted(route).flow(system));
   }
 
@@ -124,13 +123,12 @@ public final class Server extends AllDirectives {
    * limited.
    */
   private Route counted(Route route) {
-    return extractRequest(
-        request -> {
-          Connections.Exchange exchange = connections.begin(request);
-          return mapResponse(
-              response -> counted(exchange, request, response),
-              () -> mapRequest(proxies::fromClient, () -> withProblems(route)));
-        });
+    return extractRequest(request -> {
+      Connections.Exchange exchange = connections.begin(request);
+      return mapResponse(
+          response -> counted(exchange, request, response),
+          () -> mapRequest(proxies::fromClient, () -> withProblems(route)));
+    });
   }
 
   private HttpResponse counted(
@@ -154,11 +152,10 @@ public final class Server extends AllDirectives {
             .via(new Pieces())
             .via(
                 Flow.<ByteString>create()
-                    .watchTermination(
-                        (before, ended) -> {
-                          ended.whenComplete((done, failure) -> exchange.end());
-                          return before;
-                        }));
+                    .watchTermination((before, ended) -> {
+                      ended.whenComplete((done, failure) -> exchange.end());
+                      return before;
+                    }));
     OptionalLong length = entity.getContentLengthOption();
     return response.withEntity(
         length.isPresent()

@@ -96,9 +96,8 @@ final class ShownPayloads implements EventSerializer {
     SerializedPayload plain = JSON.unwrap(type, stored);
     if (EncryptedForms.isEncrypted(plain)) {
       return RedactedForms.of(plain)
-          .map(
-              form ->
-                  new Shown(asStored(type, form).data(), "Encrypted. This is its redacted form."))
+          .map(form ->
+              new Shown(asStored(type, form).data(), "Encrypted. This is its redacted form."))
           .orElseGet(() -> new Shown(NullNode.getInstance(), "Encrypted."));
     }
     return plain.isJson()

@@ -41,10 +41,9 @@ public final class Site extends Responder {
 
   /** Checks requests before a route. The check throws a {@link Problem} to refuse one. */
   private Route checked(Consumer<HttpRequest> check, Route route) {
-    return extractRequest(
-        request -> {
-          check.accept(request);
-          return route;
-        });
+    return extractRequest(request -> {
+      check.accept(request);
+      return route;
+    });
   }
 }

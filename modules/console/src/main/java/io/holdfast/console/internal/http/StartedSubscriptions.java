@@ -46,10 +46,9 @@ final class StartedSubscriptions implements Subscriptions {
     return subscriptions.stream()
         .filter(subscription -> subscription.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                Problem.notFound("there is no such subscription; GET /api/subscriptions lists them")
-                    .with("value", name));
+        .orElseThrow(() ->
+            Problem.notFound("there is no such subscription; GET /api/subscriptions lists them")
+                .with("value", name));
   }
 
   @Override

@@ -23,12 +23,11 @@ final class StoreRoute extends Responder {
   private CompletionStage<HttpResponse> names() {
     return storage
         .connect()
-        .thenApply(
-            tables ->
-                Answers.ok(
-                    ApiJson.MAPPER
-                        .createObjectNode()
-                        .put("keyspace", storage.keyspace())
-                        .put("cluster", tables.clusterName())));
+        .thenApply(tables ->
+            Answers.ok(
+                ApiJson.MAPPER
+                    .createObjectNode()
+                    .put("keyspace", storage.keyspace())
+                    .put("cluster", tables.clusterName())));
   }
 }

@@ -172,16 +172,15 @@ final class StoredSubscriptions implements Subscriptions {
 
   /** Keeps the message of a failure, which names the remedy. */
   private static <T> CompletionStage<T> explained(CompletionStage<T> change) {
-    return change.exceptionally(
-        thrown -> {
-          Throwable failure = Stages.unwrap(thrown);
-          String message = String.valueOf(failure.getMessage());
-          if (failure instanceof UnknownOutcomeException) {
-            throw Problem.of(504, "unknown-outcome", message);
-          }
-          throw failure instanceof UnavailableException
-              ? Problem.of(503, "unavailable", message)
-              : Failures.problem(failure);
-        });
+    return change.exceptionally(thrown -> {
+      Throwable failure = Stages.unwrap(thrown);
+      String message = String.valueOf(failure.getMessage());
+      if (failure instanceof UnknownOutcomeException) {
+        throw Problem.of(504, "unknown-outcome", message);
+      }
+      throw failure instanceof UnavailableException
+          ? Problem.of(503, "unavailable", message)
+          : Failures.problem(failure);
+    });
   }
 }

@@ -77,19 +77,17 @@ final class StreamList extends Responder {
   private CompletionStage<HttpResponse> lastChange(String id) {
     return events
         .highestSequenceNr(checked(id))
-        .thenCompose(
-            version ->
-                (version == 0
-                        ? CompletableFuture.completedFuture(Optional.<Instant>empty())
-                        : timeOf(id, version))
-                    .thenApply(
-                        at ->
-                            Answers.ok(
-                                ApiJson.MAPPER
-                                    .createObjectNode()
-                                    .put("streamId", id)
-                                    .put("version", version)
-                                    .put("lastAt", at.map(Instant::toString).orElse(null)))));
+        .thenCompose(version ->
+            (version == 0
+                    ? CompletableFuture.completedFuture(Optional.<Instant>empty())
+                    : timeOf(id, version))
+                .thenApply(at ->
+                    Answers.ok(
+                        ApiJson.MAPPER
+                            .createObjectNode()
+                            .put("streamId", id)
+                            .put("version", version)
+                            .put("lastAt", at.map(Instant::toString).orElse(null)))));
   }
 
   private CompletionStage<Optional<Instant>> timeOf(String id, long version) {

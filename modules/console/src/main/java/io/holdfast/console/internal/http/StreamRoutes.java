@@ -48,20 +48,18 @@ public final class StreamRoutes extends Responder {
         PathMatchers.segment(),
         id ->
             concat(
-                pathEnd(
-                    () ->
-                        concat(
-                            get(
-                                () ->
-                                    answer(
-                                        request -> read(id, request),
-                                        "fromVersion",
-                                        "toVersion",
-                                        "limit",
-                                        "reverse",
-                                        "type",
-                                        "query")),
-                            post(() -> answer(request -> append(id, request))))),
+                pathEnd(() ->
+                    concat(
+                        get(() ->
+                            answer(
+                                request -> read(id, request),
+                                "fromVersion",
+                                "toVersion",
+                                "limit",
+                                "reverse",
+                                "type",
+                                "query")),
+                        post(() -> answer(request -> append(id, request))))),
                 path("version", () -> get(() -> answer(request -> version(id, request)))),
                 path("exists", () -> get(() -> answer(request -> exists(id))))));
   }
@@ -124,15 +122,14 @@ public final class StreamRoutes extends Responder {
                 .orElse(asLines ? Integer.MAX_VALUE : DEFAULT_LIMIT);
     return store
         .getStreamInfo(id)
-        .thenCompose(
-            stream -> {
-              if (hasAllEvents(stream) && Preconditions.isKnown(request, stream.version())) {
-                return CompletableFuture.completedFuture(Answers.notModified(stream.version()));
-              }
-              return asLines
-                  ? lines(stream, wanted.limit(limit))
-                  : StreamResponse.read(system, store, stream, wanted, limit);
-            })
+        .thenCompose(stream -> {
+          if (hasAllEvents(stream) && Preconditions.isKnown(request, stream.version())) {
+            return CompletableFuture.completedFuture(Answers.notModified(stream.version()));
+          }
+          return asLines
+              ? lines(stream, wanted.limit(limit))
+              : StreamResponse.read(system, store, stream, wanted, limit);
+        })
         .thenApply(response -> response.addHeader(RawHeader.create("Vary", "Accept")));
   }
 
@@ -165,38 +162,35 @@ public final class StreamRoutes extends Responder {
   private CompletionStage<HttpResponse> version(String id, HttpRequest request) {
     return store
         .getStreamVersion(id)
-        .thenApply(
-            version ->
-                Answers.ifNew(
-                    request,
-                    version,
-                    () ->
-                        Answers.ok(
-                            ApiJson.MAPPER
-                                .createObjectNode()
-                                .put("streamId", id)
-                                .put("version", version))));
+        .thenApply(version ->
+            Answers.ifNew(
+                request,
+                version,
+                () ->
+                    Answers.ok(
+                        ApiJson.MAPPER
+                            .createObjectNode()
+                            .put("streamId", id)
+                            .put("version", version))));
   }
 
   private CompletionStage<HttpResponse> exists(String id) {
     return store
         .streamExists(id)
-        .thenApply(
-            exists ->
-                Answers.ok(
-                    ApiJson.MAPPER.createObjectNode().put("streamId", id).put("exists", exists)));
+        .thenApply(exists ->
+            Answers.ok(
+                ApiJson.MAPPER.createObjectNode().put("streamId", id).put("exists", exists)));
   }
 
   private CompletionStage<HttpResponse> head(String id, HttpRequest request) {
     return store
         .getStreamInfo(id)
-        .thenApply(
-            info ->
-                info.exists()
-                    ? Answers.ifNew(request, info.version(), HttpResponse::create)
-                    : Answers.at(
-                        info.version(),
-                        Problem.notFound("no event is in stream %s".formatted(id)).response()));
+        .thenApply(info ->
+            info.exists()
+                ? Answers.ifNew(request, info.version(), HttpResponse::create)
+                : Answers.at(
+                    info.version(),
+                    Problem.notFound("no event is in stream %s".formatted(id)).response()));
   }
 
   /** The value of a header. If it is given several times, its values have commas between them. */

@@ -53,12 +53,10 @@ final class SubscriptionRoutes extends Responder {
             path(
                 "lag",
                 () ->
-                    get(
-                        () ->
-                            answer(
-                                request ->
-                                    CompletableFuture.completedFuture(
-                                        Answers.ok(subscriptions.lag(name)))))),
+                    get(() ->
+                        answer(request ->
+                            CompletableFuture.completedFuture(
+                                Answers.ok(subscriptions.lag(name)))))),
             pathPrefix(
                 "parked",
                 () ->
@@ -97,26 +95,25 @@ final class SubscriptionRoutes extends Responder {
   private CompletionStage<HttpResponse> parked(String name) {
     return subscriptions
         .firstParked(name)
-        .thenApply(
-            listing -> {
-              List<ParkedEvent> parked = listing.events();
-              ObjectNode json = ApiJson.MAPPER.createObjectNode();
-              ArrayNode events = json.putArray("events");
-              for (ParkedEvent event : parked.subList(0, Math.min(parked.size(), MAX_PARKED))) {
-                events
-                    .addObject()
-                    .put("instance", event.instance())
-                    .put("streamId", event.streamId())
-                    .put("version", event.version())
-                    .put("attempts", event.attempts())
-                    .put("error", withoutClass(event.error()))
-                    .put("parkedAt", event.parkedAt().toString());
-              }
-              if (listing.orMore()) {
-                json.put("atLeast", true);
-              }
-              return Answers.ok(json.put("total", parked.size()));
-            });
+        .thenApply(listing -> {
+          List<ParkedEvent> parked = listing.events();
+          ObjectNode json = ApiJson.MAPPER.createObjectNode();
+          ArrayNode events = json.putArray("events");
+          for (ParkedEvent event : parked.subList(0, Math.min(parked.size(), MAX_PARKED))) {
+            events
+                .addObject()
+                .put("instance", event.instance())
+                .put("streamId", event.streamId())
+                .put("version", event.version())
+                .put("attempts", event.attempts())
+                .put("error", withoutClass(event.error()))
+                .put("parkedAt", event.parkedAt().toString());
+          }
+          if (listing.orMore()) {
+            json.put("atLeast", true);
+          }
+          return Answers.ok(json.put("total", parked.size()));
+        });
   }
 
   static String withoutClass(String error) {
@@ -159,16 +156,15 @@ final class SubscriptionRoutes extends Responder {
     return CompletableFuture.completedFuture(body)
         .thenCompose(run)
         .exceptionallyCompose(Failures::ofChange)
-        .handle(
-            (result, failure) -> {
-              if (failure == null) {
-                ACTIONS.info("Answered: {}: {}", what, result);
-                return Answers.ok(result);
-              }
-              Problem problem = Failures.problem(failure);
-              ACTIONS.info("Failed: {}: {}", what, problem.json());
-              return problem.response();
-            });
+        .handle((result, failure) -> {
+          if (failure == null) {
+            ACTIONS.info("Answered: {}: {}", what, result);
+            return Answers.ok(result);
+          }
+          Problem problem = Failures.problem(failure);
+          ACTIONS.info("Failed: {}: {}", what, problem.json());
+          return problem.response();
+        });
   }
 
   private CompletionStage<List<ParkedEvent>> chosen(String name, JsonNode body) {
@@ -198,12 +194,11 @@ final class SubscriptionRoutes extends Responder {
   private CompletionStage<ObjectNode> replay(String name, JsonNode body) {
     return chosen(name, body)
         .thenCompose(events -> subscriptions.replay(name, events))
-        .thenApply(
-            replayed ->
-                object()
-                    .put("handled", replayed.handled())
-                    .put("gone", replayed.gone())
-                    .put("failed", replayed.failed()));
+        .thenApply(replayed ->
+            object()
+                .put("handled", replayed.handled())
+                .put("gone", replayed.gone())
+                .put("failed", replayed.failed()));
   }
 
   private CompletionStage<ObjectNode> discard(String name, JsonNode body) {

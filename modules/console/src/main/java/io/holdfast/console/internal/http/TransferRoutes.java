@@ -89,11 +89,10 @@ final class TransferRoutes extends Responder {
     Source<ByteString, NotUsed> lines =
         streams
             .all(prefix)
-            .flatMapConcat(
-                id ->
-                    Answers.orProblem(
-                        PayloadTypes.toExport(store, id)
-                            .map(event -> Answers.line(writer.write(event)))));
+            .flatMapConcat(id ->
+                Answers.orProblem(
+                    PayloadTypes.toExport(store, id)
+                        .map(event -> Answers.line(writer.write(event)))));
     return Answers.found(system, lines);
   }
 
@@ -161,19 +160,16 @@ final class TransferRoutes extends Responder {
                 done ->
                     CompletableFuture.supplyAsync(log::step, blocking)
                         .thenCompose(step -> step)
-                        .thenApply(
-                            isMore ->
-                                isMore ? Optional.of(Pair.create(done, done)) : Optional.empty()))
+                        .thenApply(isMore ->
+                            isMore ? Optional.of(Pair.create(done, done)) : Optional.empty()))
             .concatLazy(Source.lazySource(events::rest))
-            .watchTermination(
-                (before, ended) -> {
-                  ended.whenComplete(
-                      (done, failure) -> {
-                        imports.release();
-                        blocking.execute(log::close);
-                      });
-                  return before;
-                });
+            .watchTermination((before, ended) -> {
+              ended.whenComplete((done, failure) -> {
+                imports.release();
+                blocking.execute(log::close);
+              });
+              return before;
+            });
     return Answers.begun(system, steps)
         .thenApply(begun -> Answers.lines(progress(begun, events.count(), options.dryRun())));
   }

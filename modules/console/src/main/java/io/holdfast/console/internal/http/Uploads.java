@@ -51,12 +51,11 @@ final class Uploads {
         .mapAsync(1, chunk -> CompletableFuture.supplyAsync(() -> body.add(chunk), blocking))
         .runWith(Sink.ignore(), system)
         .thenApply(done -> body)
-        .whenComplete(
-            (received, failure) -> {
-              if (failure != null) {
-                blocking.execute(body::close);
-              }
-            });
+        .whenComplete((received, failure) -> {
+          if (failure != null) {
+            blocking.execute(body::close);
+          }
+        });
   }
 
   static Problem noDisk(IOException failure) {

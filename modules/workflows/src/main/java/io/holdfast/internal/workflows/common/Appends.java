@@ -32,11 +32,10 @@ public final class Appends {
     return store
         .appendBatch(AppendBatchInput.of(id, events))
         .thenRun(stored)
-        .exceptionallyCompose(
-            failure ->
-                StageFailures.unwrap(failure) instanceof RejectedException && events.size() > 1
-                    ? inHalves(store, id, events, stored)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            StageFailures.unwrap(failure) instanceof RejectedException && events.size() > 1
+                ? inHalves(store, id, events, stored)
+                : failedFuture(failure));
   }
 
   private static CompletionStage<Void> inHalves(

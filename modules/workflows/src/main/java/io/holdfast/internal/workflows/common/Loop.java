@@ -55,15 +55,14 @@ public final class Loop {
       last = StageFailures.caught(step);
     } while (last.isDone() && !last.isCompletedExceptionally() && last.getNow(false));
     var unused =
-        last.whenComplete(
-            (goesOn, failure) -> {
-              if (failure != null) {
-                end.completeExceptionally(failure);
-              } else if (goesOn) {
-                run(step, end);
-              } else {
-                end.complete(null);
-              }
-            });
+        last.whenComplete((goesOn, failure) -> {
+          if (failure != null) {
+            end.completeExceptionally(failure);
+          } else if (goesOn) {
+            run(step, end);
+          } else {
+            end.complete(null);
+          }
+        });
   }
 }

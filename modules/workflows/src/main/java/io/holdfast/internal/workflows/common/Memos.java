@@ -65,17 +65,16 @@ public final class Memos {
       @Nullable String subject) {
     return store
         .getStreamInfo(streamId, ReadConsistency.OWNER)
-        .thenCompose(
-            stream ->
-                store.saveSnapshot(
-                    new StreamSnapshot<>(
-                        stream.streamId(),
-                        name,
-                        /* schemaVersion= */ 1,
-                        stream.firstVersion(),
-                        version.applyAsLong(stream),
-                        state,
-                        subject)));
+        .thenCompose(stream ->
+            store.saveSnapshot(
+                new StreamSnapshot<>(
+                    stream.streamId(),
+                    name,
+                    /* schemaVersion= */ 1,
+                    stream.firstVersion(),
+                    version.applyAsLong(stream),
+                    state,
+                    subject)));
   }
 
   /** A string as the state of a snapshot, which has no metadata. */

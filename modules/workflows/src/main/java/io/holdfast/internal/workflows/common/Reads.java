@@ -33,17 +33,13 @@ public final class Reads {
       ReadStreamOptions range,
       Function<ReadStreamResult, CompletionStage<Boolean>> goesOn) {
     AtomicReference<ReadStreamOptions> rest = new AtomicReference<>(range);
-    return Loop.whileTrue(
-        () ->
-            store
-                .readStream(id, requireNonNull(rest.get()), PAGE_BYTES)
-                .thenCompose(
-                    page -> {
-                      page.continueFrom().ifPresent(next -> rest.set(from(range, next)));
-                      return goesOn
-                          .apply(page)
-                          .thenApply(more -> more && page.continueFrom().isPresent());
-                    }));
+    return Loop.whileTrue(() ->
+        store
+            .readStream(id, requireNonNull(rest.get()), PAGE_BYTES)
+            .thenCompose(page -> {
+              page.continueFrom().ifPresent(next -> rest.set(from(range, next)));
+              return goesOn.apply(page).thenApply(more -> more && page.continueFrom().isPresent());
+            }));
   }
 
   private static ReadStreamOptions from(ReadStreamOptions range, long next) {

@@ -53,11 +53,10 @@ public final class StageFailures {
   /** A closed stream refuses everything for ever, so a retry would be of no use. */
   public static CompletionStage<Boolean> ignoringClosed(CompletionStage<?> call) {
     return call.thenApply(done -> true)
-        .exceptionallyCompose(
-            failure ->
-                unwrap(failure) instanceof StreamClosedException
-                    ? completedFuture(true)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            unwrap(failure) instanceof StreamClosedException
+                ? completedFuture(true)
+                : failedFuture(failure));
   }
 
   /** For the public API, whose stages fail with the exception itself. */
@@ -65,11 +64,10 @@ public final class StageFailures {
     CompletableFuture<T> result = new CompletableFuture<>();
     var unused =
         StageFailures.<T>caught(call)
-            .handle(
-                (value, failure) ->
-                    failure == null
-                        ? result.complete(value)
-                        : result.completeExceptionally(unwrap(failure)));
+            .handle((value, failure) ->
+                failure == null
+                    ? result.complete(value)
+                    : result.completeExceptionally(unwrap(failure)));
     return result;
   }
 
@@ -95,22 +93,21 @@ public final class StageFailures {
    */
   public static <T> CompletionStage<T> withheld(Supplier<CompletionStage<T>> call) {
     return StageFailures.<T>caught(call)
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = unwrap(failure);
-              if (cause instanceof EventStoreException) {
-                return failedFuture(cause);
-              }
-              String text =
-                  cause.getClass().getName()
-                      + ", whose text is withheld because the message is personal";
-              RuntimeException plain =
-                  cause instanceof IllegalArgumentException
-                      ? new IllegalArgumentException(text)
-                      : new IllegalStateException(text);
-              plain.setStackTrace(cause.getStackTrace());
-              return failedFuture(plain);
-            });
+        .exceptionallyCompose(failure -> {
+          Throwable cause = unwrap(failure);
+          if (cause instanceof EventStoreException) {
+            return failedFuture(cause);
+          }
+          String text =
+              cause.getClass().getName()
+                  + ", whose text is withheld because the message is personal";
+          RuntimeException plain =
+              cause instanceof IllegalArgumentException
+                  ? new IllegalArgumentException(text)
+                  : new IllegalStateException(text);
+          plain.setStackTrace(cause.getStackTrace());
+          return failedFuture(plain);
+        });
   }
 
   /** The text of a failure. If the store has personal data, only its class and its origin. */

@@ -110,22 +110,20 @@ public record Arrivals(
         batch.isBlocked(id)
             ? completedFuture(false)
             : takeInTurn(it, seen, Set.of())
-                .exceptionallyCompose(
-                    failure ->
-                        StageFailures.unwrap(failure) instanceof OutOfTurnException early
-                                && early.mayBeBrief
-                            ? takeAfterEarlier(it, seen, batch)
-                            : falseIfOutOfTurn(failure));
-    return isTaken.thenCompose(
-        taken -> {
-          if (taken) {
-            return completedFuture(null);
-          }
-          batch.blocked.add(id);
-          return waiting
-              .add(id, seen, run.get(), batch.splitStreams.contains(it.event().streamId()))
-              .thenAccept(added -> added.forEach(event -> batch.addWaiting(id, event)));
-        });
+                .exceptionallyCompose(failure ->
+                    StageFailures.unwrap(failure) instanceof OutOfTurnException early
+                            && early.mayBeBrief
+                        ? takeAfterEarlier(it, seen, batch)
+                        : falseIfOutOfTurn(failure));
+    return isTaken.thenCompose(taken -> {
+      if (taken) {
+        return completedFuture(null);
+      }
+      batch.blocked.add(id);
+      return waiting
+          .add(id, seen, run.get(), batch.splitStreams.contains(it.event().streamId()))
+          .thenAccept(added -> added.forEach(event -> batch.addWaiting(id, event)));
+    });
   }
 
   /** Call this before a batch counts as handled, because its events may then be deleted. */

@@ -128,31 +128,24 @@ public final class Inputs {
     return Loop.together(
             routed.values().stream().map(Routed::processId).distinct().toList(),
             id -> processes.see(id).thenAccept(process -> seen.put(id, process)))
-        .thenCompose(
-            done ->
-                seen.values().stream().allMatch(ProcessStreams.Seen::knowsAllSteps)
-                    ? recent.readLatestOnce()
-                    : recent.catchUp())
-        .thenCompose(
-            done ->
-                Loop.together(
-                    routed.entrySet(),
-                    it ->
-                        isFresh(it.getValue(), marks)
-                            .thenApply(isFresh -> isFresh && fresh.add(it.getKey()))))
-        .thenCompose(
-            done ->
-                log.add(
-                    routed.entrySet().stream()
-                        .filter(it -> fresh.contains(it.getKey()))
-                        .map(Map.Entry::getValue)
-                        .map(
-                            it ->
-                                Offer.of(
-                                    it.event(),
-                                    it.processId(),
-                                    processOf.apply(it).beforeNextStep()))
-                        .toList()))
+        .thenCompose(done ->
+            seen.values().stream().allMatch(ProcessStreams.Seen::knowsAllSteps)
+                ? recent.readLatestOnce()
+                : recent.catchUp())
+        .thenCompose(done ->
+            Loop.together(
+                routed.entrySet(),
+                it ->
+                    isFresh(it.getValue(), marks)
+                        .thenApply(isFresh -> isFresh && fresh.add(it.getKey()))))
+        .thenCompose(done ->
+            log.add(
+                routed.entrySet().stream()
+                    .filter(it -> fresh.contains(it.getKey()))
+                    .map(Map.Entry::getValue)
+                    .map(it ->
+                        Offer.of(it.event(), it.processId(), processOf.apply(it).beforeNextStep()))
+                    .toList()))
         .thenApply(done -> batch);
   }
 
@@ -160,9 +153,8 @@ public final class Inputs {
     return routing
         .inputOf(event)
         .filter(input -> !marks.precedesFunction(event, definition.inputTypeOf(input)))
-        .flatMap(
-            input ->
-                definition.manager().processIdOf(input).map(id -> new Routed(event, input, id)));
+        .flatMap(input ->
+            definition.manager().processIdOf(input).map(id -> new Routed(event, input, id)));
   }
 
   private CompletionStage<Boolean> isFresh(Routed it, FormerMarks.Marks marks) {
@@ -177,11 +169,10 @@ public final class Inputs {
             ? List.of(Offer.of(event, it.processId(), /* afterVersion= */ 0))
             : recent.of(Offer.idOf(event));
     return Loop.allPass(earlier, processes::lacksStep)
-        .thenCompose(
-            isFresh ->
-                isFresh && mayHaveFormerOffers
-                    ? processes.formerOffers.allow(event, processes::lacksStep)
-                    : completedFuture(isFresh));
+        .thenCompose(isFresh ->
+            isFresh && mayHaveFormerOffers
+                ? processes.formerOffers.allow(event, processes::lacksStep)
+                : completedFuture(isFresh));
   }
 
   /** An event, and the next ones of its stream as long as they are fresh and go to its process. */
@@ -191,9 +182,8 @@ public final class Inputs {
     return routed.entrySet().stream()
         .dropWhile(it -> !it.getKey().equals(inputId))
         .filter(it -> it.getValue().event().streamId().equals(first.event().streamId()))
-        .takeWhile(
-            it ->
-                fresh.contains(it.getKey()) && it.getValue().processId().equals(first.processId()))
+        .takeWhile(it ->
+            fresh.contains(it.getKey()) && it.getValue().processId().equals(first.processId()))
         .<StreamDomainEvent<?>>map(it -> it.getValue().event())
         .toList();
   }
@@ -207,28 +197,25 @@ public final class Inputs {
     return arrivals
         .take(it, process, run, shared)
         .thenApply(done -> true)
-        .exceptionallyCompose(
-            failure ->
-                StageFailures.unwrap(failure) instanceof ProcessDecider.OutdatedException
-                    ? offer(
-                            shared.isBlocked(it.processId()) ? run.get() : List.of(it.event()),
-                            marks,
-                            shared)
-                        .thenCompose(again -> again.take(it.event()))
-                        .thenApply(done -> true)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            StageFailures.unwrap(failure) instanceof ProcessDecider.OutdatedException
+                ? offer(
+                        shared.isBlocked(it.processId()) ? run.get() : List.of(it.event()),
+                        marks,
+                        shared)
+                    .thenCompose(again -> again.take(it.event()))
+                    .thenApply(done -> true)
+                : failedFuture(failure));
   }
 
   /** The recent offers of some events, for a caller that can no longer read these. */
   public CompletionStage<List<Offer>> offersOf(String streamId, long fromVersion, long toVersion) {
     return recent
         .catchUp()
-        .thenApply(
-            done ->
-                recent.matching(
-                    it ->
-                        it.streamId().equals(streamId)
-                            && fromVersion <= it.version()
-                            && it.version() <= toVersion));
+        .thenApply(done ->
+            recent.matching(it ->
+                it.streamId().equals(streamId)
+                    && fromVersion <= it.version()
+                    && it.version() <= toVersion));
   }
 }

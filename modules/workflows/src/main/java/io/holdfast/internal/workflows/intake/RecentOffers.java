@@ -65,20 +65,19 @@ final class RecentOffers {
         "",
         () ->
             log.read(ReadStreamOptions.all().fromVersion(readTo + 1).reversed(), collect)
-                .thenRun(
-                    () -> {
-                      for (Offer offer : added) {
-                        byInput.put(
-                            offer.inputId(),
-                            Stream.concat(of(offer.inputId()).stream(), Stream.of(offer))
-                                .distinct()
-                                .toList());
-                      }
-                      hasRead = true;
-                      if (limit == MAX_INPUTS) {
-                        readTo = last.accumulateAndGet(readTo, Math::max);
-                      }
-                    }));
+                .thenRun(() -> {
+                  for (Offer offer : added) {
+                    byInput.put(
+                        offer.inputId(),
+                        Stream.concat(of(offer.inputId()).stream(), Stream.of(offer))
+                            .distinct()
+                            .toList());
+                  }
+                  hasRead = true;
+                  if (limit == MAX_INPUTS) {
+                    readTo = last.accumulateAndGet(readTo, Math::max);
+                  }
+                }));
   }
 
   List<Offer> matching(Predicate<Offer> isWanted) {

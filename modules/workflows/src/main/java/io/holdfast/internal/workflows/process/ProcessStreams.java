@@ -139,10 +139,8 @@ public final class ProcessStreams {
             source.streams(streams.entityType(), Object.class),
             new ProcessDecider<>(definition, targets))
         .loadAt(processId, version)
-        .thenApply(
-            loaded ->
-                Optional.ofNullable(
-                    loaded.state().stray().isEmpty() ? loaded.state().own() : null));
+        .thenApply(loaded ->
+            Optional.ofNullable(loaded.state().stray().isEmpty() ? loaded.state().own() : null));
   }
 
   /**
@@ -154,9 +152,8 @@ public final class ProcessStreams {
     AppendBatchInput nothing = AppendBatchInput.of(streams.streamId(processId), List.of());
     return StageFailures.caught(() -> streams.store().appendBatch(nothing))
         .thenApply(done -> true)
-        .exceptionallyCompose(
-            failure ->
-                StageFailures.isOutage(failure) ? failedFuture(failure) : completedFuture(true));
+        .exceptionallyCompose(failure ->
+            StageFailures.isOutage(failure) ? failedFuture(failure) : completedFuture(true));
   }
 
   public CompletionStage<Seen> see(String processId) {
@@ -211,9 +208,8 @@ public final class ProcessStreams {
     return processes
         .handleOnce(processId, commandId(inputId), new ProcessDecider.Postpone(id, check), metadata)
         .thenApply(step -> step.state().awaits(id))
-        .exceptionallyCompose(
-            failure ->
-                StageFailures.ignoringClosed(failedFuture(failure)).thenApply(closed -> false));
+        .exceptionallyCompose(failure ->
+            StageFailures.ignoringClosed(failedFuture(failure)).thenApply(closed -> false));
   }
 
   /**
@@ -291,11 +287,10 @@ public final class ProcessStreams {
         .handle(answer.processId(), answer, metadata)
         .<Optional<Decided<? extends ProcessState<?>, Object>>>thenApply(
             step -> Optional.of(recorded(answer.processId(), step)))
-        .exceptionallyCompose(
-            failure ->
-                StageFailures.unwrap(failure) instanceof ProcessDecider.AnsweredException
-                    ? completedFuture(Optional.empty())
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            StageFailures.unwrap(failure) instanceof ProcessDecider.AnsweredException
+                ? completedFuture(Optional.empty())
+                : failedFuture(failure));
   }
 
   public CompletionStage<?> recordFailure(StoredMessage command) {

@@ -97,9 +97,8 @@ public final class Routing {
     Optional<String> entityType = entityTypeOf(streamId);
     Optional<String> onlyProcess =
         ownerOf(streamId)
-            .or(
-                () ->
-                    entityType.filter(definition::usesEntityIds).map(any -> entityIdOf(streamId)));
+            .or(() ->
+                entityType.filter(definition::usesEntityIds).map(any -> entityIdOf(streamId)));
     if (onlyProcess.isPresent() || entityType.isEmpty()) {
       return completedFuture(onlyProcess.map(Set::of));
     }

@@ -34,20 +34,18 @@ public record StoredMessages(TypedStreams<Object> streams) {
     return streams
         .store()
         .readStream(id, Reads.versions(version - 1, version))
-        .thenCompose(
-            page ->
-                page.continueFrom().isEmpty() // A large message fills a page.
-                    ? completedFuture(page.events())
-                    : Reads.all(streams.store(), id, Reads.versions(version - 1, version)))
-        .thenApply(
-            events -> {
-              var parts = events.stream().filter(event -> event.version() < version).toList();
-              return events.stream()
-                  .filter(event -> event.version() == version)
-                  .filter(event -> event.payload() instanceof ProcessDeadlineSet)
-                  .findFirst()
-                  .map(envelope -> new StoredMessage(processId, envelope, parts, 0));
-            });
+        .thenCompose(page ->
+            page.continueFrom().isEmpty() // A large message fills a page.
+                ? completedFuture(page.events())
+                : Reads.all(streams.store(), id, Reads.versions(version - 1, version)))
+        .thenApply(events -> {
+          var parts = events.stream().filter(event -> event.version() < version).toList();
+          return events.stream()
+              .filter(event -> event.version() == version)
+              .filter(event -> event.payload() instanceof ProcessDeadlineSet)
+              .findFirst()
+              .map(envelope -> new StoredMessage(processId, envelope, parts, 0));
+        });
   }
 
   /** The messages that a process will still deliver, oldest first. */

@@ -119,11 +119,10 @@ public final class VirtualTime {
     StoredMessage begun = begin(message);
     return delivery
         .apply(begun)
-        .thenApply(
-            isDone -> {
-              lastAnswers.put(
-                  message.processId(), begun.start().orElseThrow().endingAt(clock.millis()));
-              return isDone;
-            });
+        .thenApply(isDone -> {
+          lastAnswers.put(
+              message.processId(), begun.start().orElseThrow().endingAt(clock.millis()));
+          return isDone;
+        });
   }
 }

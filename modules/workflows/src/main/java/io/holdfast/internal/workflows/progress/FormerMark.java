@@ -79,11 +79,10 @@ final class FormerMark {
     }
     return host.scan(filter, scannedTo.get(), this::follows)
         .thenApply(Optional::of)
-        .exceptionallyCompose(
-            failure ->
-                StageFailures.isPermanent(failure)
-                    ? completedFuture(Optional.empty())
-                    : failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            StageFailures.isPermanent(failure)
+                ? completedFuture(Optional.empty())
+                : failedFuture(failure))
         .thenAccept(end -> scannedTo = end.filter(any -> owed.size() < MAX_OWED));
   }
 

@@ -118,11 +118,10 @@ public final class FormerMarks {
   public static CompletionStage<Marks> readFirst(EventStore store, String name) {
     return store
         .readStream(streamOf(name), ReadStreamOptions.all().limit(1))
-        .thenApply(
-            page ->
-                page.events().isEmpty()
-                    ? new Marks(List.of(), 0, 0, List.of(), Map.of())
-                    : parse(page.events()));
+        .thenApply(page ->
+            page.events().isEmpty()
+                ? new Marks(List.of(), 0, 0, List.of(), Map.of())
+                : parse(page.events()));
   }
 
   /** The events that are before no mark. */
@@ -143,15 +142,14 @@ public final class FormerMarks {
   /** Stores the first memo if it is missing. No event is to blame for a failure. */
   public CompletionStage<Marks> marks() {
     return loadedOr(() -> oneAtATime.run(streamId, () -> loadedOr(this::load)))
-        .exceptionally(
-            failure -> {
-              Throwable cause = StageFailures.unwrap(failure);
-              throw new UnavailableException(
-                  streamId,
-                  "the manager's start cannot be read from or stored in stream '%s': %s"
-                      .formatted(streamId, cause.getMessage()),
-                  cause);
-            });
+        .exceptionally(failure -> {
+          Throwable cause = StageFailures.unwrap(failure);
+          throw new UnavailableException(
+              streamId,
+              "the manager's start cannot be read from or stored in stream '%s': %s"
+                  .formatted(streamId, cause.getMessage()),
+              cause);
+        });
   }
 
   private CompletionStage<Marks> loadedOr(Supplier<CompletionStage<Marks>> load) {
@@ -161,15 +159,14 @@ public final class FormerMarks {
 
   private CompletionStage<Marks> load() {
     return Reads.all(store, streamId, ReadStreamOptions.all())
-        .thenCompose(
-            memos -> {
-              if (memos.isEmpty()) {
-                return append(List.of(Map.of())).thenCompose(stored -> load());
-              }
-              Marks marks = parse(memos);
-              loaded = marks;
-              return completedFuture(marks);
-            });
+        .thenCompose(memos -> {
+          if (memos.isEmpty()) {
+            return append(List.of(Map.of())).thenCompose(stored -> load());
+          }
+          Marks marks = parse(memos);
+          loaded = marks;
+          return completedFuture(marks);
+        });
   }
 
   private static Stream<List<?>> typesIn(StreamDomainEvent<?> memo) {
@@ -202,12 +199,10 @@ public final class FormerMarks {
       Memos.string(memo, PASSED)
           .ifPresent(stream -> passed.put(stream, new FormerMark.Passed(version, until)));
       Memos.string(memo, OFFSET)
-          .ifPresent(
-              place ->
-                  marks.add(
-                      0,
-                      new FormerMark(
-                          FeedOffset.parse(place), memo.timestamp(), until, owed, passed)));
+          .ifPresent(place ->
+              marks.add(
+                  0,
+                  new FormerMark(FeedOffset.parse(place), memo.timestamp(), until, owed, passed)));
     }
     List<List<?>> builds = memos.stream().flatMap(FormerMarks::typesIn).toList();
     return new Marks(marks, memos.get(0).version(), memos.get(0).timestamp(), builds, added);

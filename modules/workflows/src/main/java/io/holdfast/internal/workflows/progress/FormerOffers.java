@@ -57,18 +57,17 @@ public final class FormerOffers {
   public CompletionStage<Boolean> allow(
       StreamDomainEvent<?> event, Function<Offer, CompletionStage<Boolean>> isOpen) {
     return memosOf(event)
-        .thenCompose(
-            memos ->
-                Loop.allPass(
-                    memos,
-                    memo ->
-                        memo.tags().contains(SETTLED)
-                            ? completedFuture(!settles(memo, event))
-                            : isOpen.apply(
-                                Offer.of(
-                                    event,
-                                    Memos.string(memo, PROCESS).orElseThrow(),
-                                    Memos.number(memo, AFTER).orElseThrow()))));
+        .thenCompose(memos ->
+            Loop.allPass(
+                memos,
+                memo ->
+                    memo.tags().contains(SETTLED)
+                        ? completedFuture(!settles(memo, event))
+                        : isOpen.apply(
+                            Offer.of(
+                                event,
+                                Memos.string(memo, PROCESS).orElseThrow(),
+                                Memos.number(memo, AFTER).orElseThrow()))));
   }
 
   /** Records that a timed command has been sent. */

@@ -102,14 +102,13 @@ final class LostWork {
             engine
                 .processes
                 .lacksStep(offer)
-                .thenCompose(
-                    lacks ->
-                        lacks
-                            ? engine
-                                .processes
-                                .load(offer.processId())
-                                .thenApply(ProcessState::isRunning)
-                            : completedFuture(false)))
+                .thenCompose(lacks ->
+                    lacks
+                        ? engine
+                            .processes
+                            .load(offer.processId())
+                            .thenApply(ProcessState::isRunning)
+                        : completedFuture(false)))
         .thenAccept(
             isLost -> lost.compute(offer.inputId(), (id, earlier) -> isLost ? offer : null));
   }
@@ -162,19 +161,17 @@ final class LostWork {
               return orIfUnreadable(
                       state.thenApply(
                           it -> StoredMessage.idIn(event.payload()).map(it::isToCome).orElse(true)))
-                  .thenAccept(
-                      isOpen -> {
-                        if (isOpen) {
-                          entries.add(engine.entryFor(event).orElseThrow());
-                        }
-                        if (isOpen
-                            && Outbox.isSentBySubscription(
-                                event, marks)) { // It would count as discarded.
-                          parked.add(
-                              new UnhandledEvents(
-                                  event.streamId(), event.version(), event.version()));
-                        }
-                      });
+                  .thenAccept(isOpen -> {
+                    if (isOpen) {
+                      entries.add(engine.entryFor(event).orElseThrow());
+                    }
+                    if (isOpen
+                        && Outbox.isSentBySubscription(
+                            event, marks)) { // It would count as discarded.
+                      parked.add(
+                          new UnhandledEvents(event.streamId(), event.version(), event.version()));
+                    }
+                  });
             })
         .thenCompose(done -> wheel.add(List.copyOf(entries)));
   }
@@ -217,27 +214,21 @@ final class LostWork {
                 wheel
                     .store()
                     .getStreamVersion(id)
-                    .exceptionallyCompose(
-                        failure ->
-                            StageFailures.isOutage(failure)
-                                ? failedFuture(failure)
-                                : completedFuture(Long.MAX_VALUE))
+                    .exceptionallyCompose(failure ->
+                        StageFailures.isOutage(failure)
+                            ? failedFuture(failure)
+                            : completedFuture(Long.MAX_VALUE))
                     .thenAccept(last -> lastPassed.put(id, last)))
-        .thenCompose(
-            done ->
-                host.scan(
-                    engine.routing.filter().slices(slices.min(), slices.max()), position, ahead))
-        .thenApply(
-            end ->
-                all.stream()
-                    .map(
-                        it ->
-                            new UnhandledEvents(
-                                it.streamId(),
-                                it.fromVersion(),
-                                Math.min(
-                                    it.toVersion(), lastPassed.getOrDefault(it.streamId(), 0L))))
-                    .filter(it -> it.fromVersion() <= it.toVersion())
-                    .toList());
+        .thenCompose(done ->
+            host.scan(engine.routing.filter().slices(slices.min(), slices.max()), position, ahead))
+        .thenApply(end ->
+            all.stream()
+                .map(it ->
+                    new UnhandledEvents(
+                        it.streamId(),
+                        it.fromVersion(),
+                        Math.min(it.toVersion(), lastPassed.getOrDefault(it.streamId(), 0L))))
+                .filter(it -> it.fromVersion() <= it.toVersion())
+                .toList());
   }
 }

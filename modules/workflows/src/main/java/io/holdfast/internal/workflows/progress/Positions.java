@@ -96,41 +96,37 @@ public final class Positions implements PositionLog {
     return engine
         .start
         .marks()
-        .thenCompose(
-            marks ->
-                timeOf(position.slices())
-                    .thenCompose(
-                        time -> engine.log.add(position, marks.firstVersion(), time.orElse(0L))))
-        .thenAccept(
-            now -> {
-              if (lastSaves.put(position.slices(), save) == null) {
-                engine.inputs.began(now);
-              } else if (position.slices().min() == 0
-                  && Math.abs(now - trimmedMillis) > TRIM_INTERVAL_MILLIS) {
-                trimmedMillis = now;
-                trim();
-              }
-            })
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null && !host.isStopped()) {
-                failures.warn(
-                    "The position of '%s' is not saved, and will be retried".formatted(name()),
-                    failure);
-              }
-            });
+        .thenCompose(marks ->
+            timeOf(position.slices())
+                .thenCompose(
+                    time -> engine.log.add(position, marks.firstVersion(), time.orElse(0L))))
+        .thenAccept(now -> {
+          if (lastSaves.put(position.slices(), save) == null) {
+            engine.inputs.began(now);
+          } else if (position.slices().min() == 0
+              && Math.abs(now - trimmedMillis) > TRIM_INTERVAL_MILLIS) {
+            trimmedMillis = now;
+            trim();
+          }
+        })
+        .whenComplete((done, failure) -> {
+          if (failure != null && !host.isStopped()) {
+            failures.warn(
+                "The position of '%s' is not saved, and will be retried".formatted(name()),
+                failure);
+          }
+        });
   }
 
   private void trim() {
     engine
         .log
         .trim()
-        .exceptionally(
-            failure -> {
-              failures.warn(
-                  "Old progress records of '%s' will be deleted later".formatted(name()), failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          failures.warn(
+              "Old progress records of '%s' will be deleted later".formatted(name()), failure);
+          return null;
+        });
   }
 
   private String name() {
@@ -155,12 +151,11 @@ public final class Positions implements PositionLog {
     return engine
         .start
         .reload()
-        .thenCompose(
-            marks ->
-                (restart.isFromStart() && marks.firstVersion() == 1
-                        ? engine.log.requireNotDeleted()
-                        : completedFuture(true))
-                    .thenCompose(done -> resume(restart, marks)));
+        .thenCompose(marks ->
+            (restart.isFromStart() && marks.firstVersion() == 1
+                    ? engine.log.requireNotDeleted()
+                    : completedFuture(true))
+                .thenCompose(done -> resume(restart, marks)));
   }
 
   /**
@@ -177,36 +172,32 @@ public final class Positions implements PositionLog {
                 : restart
                     .resolve()
                     .apply(saved.bookmark())
-                    .thenApply(
-                        found -> {
-                          found.ifPresentOrElse(
-                              offset -> offsets.put(saved, offset), () -> lacksLater.set(true));
-                          return lacksLater.get() ? isPastBeginning(found) : found.isPresent();
-                        });
+                    .thenApply(found -> {
+                      found.ifPresentOrElse(
+                          offset -> offsets.put(saved, offset), () -> lacksLater.set(true));
+                      return lacksLater.get() ? isPastBeginning(found) : found.isPresent();
+                    });
     return engine
         .log
         .latest(restart.slices(), isInFeed)
-        .thenCompose(
-            latest -> {
-              if (latest.isEmpty()) {
-                return prepareWholeReplay(restart, marks)
-                    .thenCompose(done -> restart.isFromStart() ? completedFuture(false) : hasPast())
-                    .thenCompose(hasPast -> beginAt(restart, marks, /* wakes= */ hasPast));
-              }
-              Map<SliceRange, FeedOffset> parts = new HashMap<>();
-              latest.forEach(
-                  (slices, saved) -> parts.put(slices, requireNonNull(offsets.get(saved))));
-              FeedOffset position = FeedOffset.merge(parts);
-              boolean isRestored =
-                  latest.values().stream()
-                      .anyMatch(it -> !it.hasStoreIdOf(requireNonNull(offsets.get(it))));
-              return goesBack(restart, position)
-                  .thenCompose(
-                      goesBack ->
-                          goesBack
-                              ? resumeAt(position, latest.values(), restart, marks)
-                              : beginAt(restart, marks, /* wakes= */ isRestored));
-            });
+        .thenCompose(latest -> {
+          if (latest.isEmpty()) {
+            return prepareWholeReplay(restart, marks)
+                .thenCompose(done -> restart.isFromStart() ? completedFuture(false) : hasPast())
+                .thenCompose(hasPast -> beginAt(restart, marks, /* wakes= */ hasPast));
+          }
+          Map<SliceRange, FeedOffset> parts = new HashMap<>();
+          latest.forEach((slices, saved) -> parts.put(slices, requireNonNull(offsets.get(saved))));
+          FeedOffset position = FeedOffset.merge(parts);
+          boolean isRestored =
+              latest.values().stream()
+                  .anyMatch(it -> !it.hasStoreIdOf(requireNonNull(offsets.get(it))));
+          return goesBack(restart, position)
+              .thenCompose(goesBack ->
+                  goesBack
+                      ? resumeAt(position, latest.values(), restart, marks)
+                      : beginAt(restart, marks, /* wakes= */ isRestored));
+        });
   }
 
   /**
@@ -259,14 +250,11 @@ public final class Positions implements PositionLog {
           return false;
         };
     return host.scan(filter, restart.offset(), recordFirst)
-        .thenCompose(
-            end ->
-                first.isEmpty()
-                    ? completedFuture(end)
-                    : host.scan(
-                        filter,
-                        position,
-                        (stream, version, event) -> !first.remove(stream, version)))
+        .thenCompose(end ->
+            first.isEmpty()
+                ? completedFuture(end)
+                : host.scan(
+                    filter, position, (stream, version, event) -> !first.remove(stream, version)))
         .thenApply(end -> !first.isEmpty());
   }
 
@@ -306,23 +294,21 @@ public final class Positions implements PositionLog {
     return engine
         .log
         .latest(all, isOfOtherFeed)
-        .<Object>thenCompose(
-            latest -> {
-              if (latest.isEmpty()) {
-                return startAddedFunctions(restart, marks).thenApply(done -> true);
-              }
-              long until = earliest(latest).orElseThrow() - TIME_MARGIN_MILLIS;
-              LOG.warn(
-                  "The feed has none of the positions of '{}', so it skips the events up to {}",
-                  name(),
-                  Instant.ofEpochMilli(until));
-              LostWork lost = new LostWork(engine, wheel, host, all);
-              return lost.findInputs(latest.values())
-                  .thenCompose(done -> lost.wakeProcesses(FeedOffset.streamsFirst(), marks))
-                  .thenCompose(
-                      done -> engine.start.markByTime(until, lost.replaysWithoutDiscards()))
-                  .thenApply(done -> true);
-            });
+        .<Object>thenCompose(latest -> {
+          if (latest.isEmpty()) {
+            return startAddedFunctions(restart, marks).thenApply(done -> true);
+          }
+          long until = earliest(latest).orElseThrow() - TIME_MARGIN_MILLIS;
+          LOG.warn(
+              "The feed has none of the positions of '{}', so it skips the events up to {}",
+              name(),
+              Instant.ofEpochMilli(until));
+          LostWork lost = new LostWork(engine, wheel, host, all);
+          return lost.findInputs(latest.values())
+              .thenCompose(done -> lost.wakeProcesses(FeedOffset.streamsFirst(), marks))
+              .thenCompose(done -> engine.start.markByTime(until, lost.replaysWithoutDiscards()))
+              .thenApply(done -> true);
+        });
   }
 
   private CompletionStage<?> startAddedFunctions(Restart restart, FormerMarks.Marks marks) {

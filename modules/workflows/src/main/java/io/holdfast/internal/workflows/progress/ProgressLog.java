@@ -116,14 +116,9 @@ public final class ProgressLog {
   public CompletionStage<Void> add(List<Offer> offers) {
     List<List<?>> rows =
         offers.stream()
-            .<List<?>>map(
-                it ->
-                    List.of(
-                        it.streamId(),
-                        it.version(),
-                        it.inputId(),
-                        it.processId(),
-                        it.afterVersion()))
+            .<List<?>>map(it ->
+                List.of(
+                    it.streamId(), it.version(), it.inputId(), it.processId(), it.afterVersion()))
             .toList();
     return append(records(rows, some -> Map.of(OFFERS, some)));
   }
@@ -173,14 +168,13 @@ public final class ProgressLog {
 
   public static List<Offer> offersIn(StreamDomainEvent<?> record) {
     return rows(record, OFFERS)
-        .map(
-            row ->
-                new Offer(
-                    (String) row.get(0),
-                    number(row, 1),
-                    (String) row.get(2),
-                    (String) row.get(3),
-                    number(row, 4)))
+        .map(row ->
+            new Offer(
+                (String) row.get(0),
+                number(row, 1),
+                (String) row.get(2),
+                (String) row.get(3),
+                number(row, 4)))
         .toList();
   }
 
@@ -202,11 +196,10 @@ public final class ProgressLog {
             record -> {
               isListed.set(
                   unhandledIn(record, any -> true).stream()
-                      .anyMatch(
-                          it ->
-                              it.streamId().equals(stream)
-                                  && it.fromVersion() <= version
-                                  && version <= it.toVersion()));
+                      .anyMatch(it ->
+                          it.streamId().equals(stream)
+                              && it.fromVersion() <= version
+                              && version <= it.toVersion()));
               return completedFuture(!isListed.get());
             })
         .thenApply(done -> isListed.get());
@@ -239,15 +232,14 @@ public final class ProgressLog {
   CompletionStage<?> requireNotDeleted() {
     return store
         .getStreamInfo(streamId)
-        .thenAccept(
-            log -> {
-              if (log.version() > 0 && !log.exists()) {
-                throw new RejectedException(
-                    streamId,
-                    "stream '%s' is deleted, so the manager would decide its past again; force a reset to the time at which it has stopped"
-                        .formatted(streamId));
-              }
-            });
+        .thenAccept(log -> {
+          if (log.version() > 0 && !log.exists()) {
+            throw new RejectedException(
+                streamId,
+                "stream '%s' is deleted, so the manager would decide its past again; force a reset to the time at which it has stopped"
+                    .formatted(streamId));
+          }
+        });
   }
 
   /** Passes on one record after the other, until the range ends or the result is false. */
@@ -265,18 +257,17 @@ public final class ProgressLog {
     Function<Saved, CompletionStage<Boolean>> use =
         saved ->
             test.apply(saved)
-                .thenApply(
-                    passes -> {
-                      BitSet own = bitsOf(saved.slices());
-                      own.and(passes ? missing : new BitSet());
-                      missing.andNot(own);
-                      for (int min = own.nextSetBit(0);
-                          min >= 0;
-                          min = own.nextSetBit(own.nextClearBit(min))) {
-                        found.put(new SliceRange(min, own.nextClearBit(min) - 1), saved);
-                      }
-                      return !missing.isEmpty();
-                    });
+                .thenApply(passes -> {
+                  BitSet own = bitsOf(saved.slices());
+                  own.and(passes ? missing : new BitSet());
+                  missing.andNot(own);
+                  for (int min = own.nextSetBit(0);
+                      min >= 0;
+                      min = own.nextSetBit(own.nextClearBit(min))) {
+                    found.put(new SliceRange(min, own.nextClearBit(min) - 1), saved);
+                  }
+                  return !missing.isEmpty();
+                });
     return read(
             ReadStreamOptions.all().reversed(),
             record ->
@@ -297,24 +288,21 @@ public final class ProgressLog {
   CompletionStage<?> trim() {
     AtomicLong lastOld = new AtomicLong();
     return latest(FeedFilter.all().sliceRange(), any -> completedFuture(true))
-        .thenApply(
-            all ->
-                all.values().stream().mapToLong(Saved::savedMillis).min().orElse(0) - KEPT_MILLIS)
-        .thenCompose(
-            keptFrom ->
-                read(
-                    ReadStreamOptions.all(),
-                    record -> {
-                      boolean isOld = record.timestamp() < keptFrom;
-                      if (isOld) {
-                        lastOld.set(record.version());
-                      }
-                      return completedFuture(isOld);
-                    }))
-        .thenCompose(
-            done ->
-                lastOld.get() == 0
-                    ? completedFuture(null)
-                    : store.truncateStream(streamId, lastOld.get() + 1));
+        .thenApply(all ->
+            all.values().stream().mapToLong(Saved::savedMillis).min().orElse(0) - KEPT_MILLIS)
+        .thenCompose(keptFrom ->
+            read(
+                ReadStreamOptions.all(),
+                record -> {
+                  boolean isOld = record.timestamp() < keptFrom;
+                  if (isOld) {
+                    lastOld.set(record.version());
+                  }
+                  return completedFuture(isOld);
+                }))
+        .thenCompose(done ->
+            lastOld.get() == 0
+                ? completedFuture(null)
+                : store.truncateStream(streamId, lastOld.get() + 1));
   }
 }

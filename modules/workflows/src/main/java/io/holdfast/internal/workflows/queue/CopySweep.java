@@ -73,15 +73,14 @@ public final class CopySweep {
       nextNanos = System.nanoTime() + INTERVAL_NANOS;
       running =
           StageFailures.caught(this::sweep)
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure != null && host.firesDeadlines()) {
-                      failures.warn(
-                          "Copies of handled events of '%s' will be deleted later"
-                              .formatted(engine.routing.processes().entityType()),
-                          failure);
-                    }
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure != null && host.firesDeadlines()) {
+                  failures.warn(
+                      "Copies of handled events of '%s' will be deleted later"
+                          .formatted(engine.routing.processes().entityType()),
+                      failure);
+                }
+              });
     }
   }
 
@@ -93,16 +92,12 @@ public final class CopySweep {
             engine.start.marks(),
             (saved, marks) ->
                 saved.flatMap(Memos::contentOf).map(Long::valueOf).orElse(marks.firstMillis()))
-        .thenCompose(
-            saved ->
-                sweepFrom(Math.max(sweptMillis, saved))
-                    .thenCompose(
-                        swept -> {
-                          sweptMillis = swept;
-                          return swept - saved < SAVE_INTERVAL_MILLIS
-                              ? completedFuture(null)
-                              : save(swept);
-                        }));
+        .thenCompose(saved ->
+            sweepFrom(Math.max(sweptMillis, saved))
+                .thenCompose(swept -> {
+                  sweptMillis = swept;
+                  return swept - saved < SAVE_INTERVAL_MILLIS ? completedFuture(null) : save(swept);
+                }));
   }
 
   private String startStream() {
@@ -122,11 +117,10 @@ public final class CopySweep {
     AtomicLong swept = new AtomicLong(nowMillis.getAsLong());
     Instant from = Instant.ofEpochMilli(Math.max(0, fromMillis - MARGIN_MILLIS));
     return scan(FeedOffset.since(from), swept)
-        .exceptionallyCompose(
-            failure ->
-                StageFailures.unwrap(failure).getCause() instanceof ExpiredOffsetException
-                    ? scan(FeedOffset.streamsFirst(), swept)
-                    : failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            StageFailures.unwrap(failure).getCause() instanceof ExpiredOffsetException
+                ? scan(FeedOffset.streamsFirst(), swept)
+                : failedFuture(failure))
         .thenApply(done -> swept.get());
   }
 
@@ -135,28 +129,26 @@ public final class CopySweep {
     FeedFilter memos =
         engine.routing.processes().filter().eventType(ProcessInputIgnored.class.getSimpleName());
     AtomicReference<FeedOffset> next = new AtomicReference<>(from);
-    return Loop.whileTrue(
-        () -> {
-          List<StreamDomainEvent<?>> page = new ArrayList<>();
-          Host.Visitor collect =
-              (stream, version, event) -> {
-                if (!host.firesDeadlines()) {
-                  throw new IllegalStateException("the deadlines have left this node");
-                }
-                event.filter(it -> InputNote.in(it).isPresent()).ifPresent(page::add);
-                return page.size() < PAGE;
-              };
-          return host.scan(memos, requireNonNull(next.get()), collect)
-              .thenAccept(next::set)
-              .thenCompose(
-                  done ->
-                      Loop.each(
-                          page.stream()
-                              .collect(Collectors.groupingBy(StreamDomainEvent::streamId))
-                              .values(),
-                          notes -> sweepProcess(notes, swept)))
-              .thenApply(done -> page.size() >= PAGE);
-        });
+    return Loop.whileTrue(() -> {
+      List<StreamDomainEvent<?>> page = new ArrayList<>();
+      Host.Visitor collect =
+          (stream, version, event) -> {
+            if (!host.firesDeadlines()) {
+              throw new IllegalStateException("the deadlines have left this node");
+            }
+            event.filter(it -> InputNote.in(it).isPresent()).ifPresent(page::add);
+            return page.size() < PAGE;
+          };
+      return host.scan(memos, requireNonNull(next.get()), collect)
+          .thenAccept(next::set)
+          .thenCompose(done ->
+              Loop.each(
+                  page.stream()
+                      .collect(Collectors.groupingBy(StreamDomainEvent::streamId))
+                      .values(),
+                  notes -> sweepProcess(notes, swept)))
+          .thenApply(done -> page.size() >= PAGE);
+    });
   }
 
   /** A process that cannot be read keeps its copies, and does not hold up the others. */
@@ -165,23 +157,21 @@ public final class CopySweep {
     return engine
         .processes
         .load(id)
-        .thenCompose(
-            state -> {
-              List<StreamDomainEvent<?>> handled = new ArrayList<>();
-              for (StreamDomainEvent<?> it : notes) {
-                if (state.awaits(
-                    engine.processes.envelopeId(id, InputNote.in(it).orElseThrow().inputId()))) {
-                  swept.accumulateAndGet(it.timestamp(), Math::min);
-                } else {
-                  handled.add(it);
-                }
-              }
-              return engine.copies.delete(id, handled);
-            })
-        .exceptionally(
-            failure -> {
-              swept.accumulateAndGet(notes.get(0).timestamp(), Math::min);
-              return null;
-            });
+        .thenCompose(state -> {
+          List<StreamDomainEvent<?>> handled = new ArrayList<>();
+          for (StreamDomainEvent<?> it : notes) {
+            if (state.awaits(
+                engine.processes.envelopeId(id, InputNote.in(it).orElseThrow().inputId()))) {
+              swept.accumulateAndGet(it.timestamp(), Math::min);
+            } else {
+              handled.add(it);
+            }
+          }
+          return engine.copies.delete(id, handled);
+        })
+        .exceptionally(failure -> {
+          swept.accumulateAndGet(notes.get(0).timestamp(), Math::min);
+          return null;
+        });
   }
 }

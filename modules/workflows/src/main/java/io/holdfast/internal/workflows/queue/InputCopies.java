@@ -72,27 +72,25 @@ public final class InputCopies {
   /** Fails only in an outage. An event that cannot be copied, such as a huge one, waits without. */
   public CompletionStage<Void> save(String processId, List<StreamDomainEvent<?>> events) {
     return streamOf(processId)
-        .thenCompose(
-            process ->
-                Loop.together(
-                    events,
-                    event ->
-                        CompletableFuture.allOf(
-                            unlessRefused(processId, () -> saveWhole(process, event)),
-                            unlessRefused(processId, () -> saveRedacted(process, event)))));
+        .thenCompose(process ->
+            Loop.together(
+                events,
+                event ->
+                    CompletableFuture.allOf(
+                        unlessRefused(processId, () -> saveWhole(process, event)),
+                        unlessRefused(processId, () -> saveRedacted(process, event)))));
   }
 
   private CompletableFuture<Void> unlessRefused(
       String processId, Supplier<CompletionStage<Void>> save) {
     return StageFailures.caught(save)
-        .exceptionallyCompose(
-            failure -> {
-              if (StageFailures.isOutage(failure)) {
-                return failedFuture(failure);
-              }
-              LOG.debug("An event that waits for process '{}' has no copy", processId, failure);
-              return completedFuture(null);
-            });
+        .exceptionallyCompose(failure -> {
+          if (StageFailures.isOutage(failure)) {
+            return failedFuture(failure);
+          }
+          LOG.debug("An event that waits for process '{}' has no copy", processId, failure);
+          return completedFuture(null);
+        });
   }
 
   private CompletionStage<Void> saveWhole(StreamInfo process, StreamDomainEvent<?> event) {
@@ -121,11 +119,10 @@ public final class InputCopies {
   private EventSerializer serializer() {
     return store
         .serializer()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "%s does not tell its serializer; let it forward serializer()"
-                        .formatted(store.getClass().getName())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "%s does not tell its serializer; let it forward serializer()"
+                    .formatted(store.getClass().getName())));
   }
 
   private CompletionStage<Void> put(
@@ -145,20 +142,17 @@ public final class InputCopies {
   CompletionStage<Optional<Copy>> read(String processId, InputNote note) {
     String name = PREFIX + note.inputId();
     return streamOf(processId)
-        .thenCompose(
-            process ->
-                calls.run(
-                    "",
-                    () ->
-                        store
-                            .readSnapshot(process, name, COPY_SCHEMA)
-                            .thenCompose(
-                                whole ->
-                                    whole.isPresent()
-                                        ? completedFuture(
-                                            whole.map(
-                                                it -> new Copy(it.state(), it.subject() != null)))
-                                        : readRedacted(process, name + REDACTED))));
+        .thenCompose(process ->
+            calls.run(
+                "",
+                () ->
+                    store
+                        .readSnapshot(process, name, COPY_SCHEMA)
+                        .thenCompose(whole ->
+                            whole.isPresent()
+                                ? completedFuture(
+                                    whole.map(it -> new Copy(it.state(), it.subject() != null)))
+                                : readRedacted(process, name + REDACTED))));
   }
 
   private CompletionStage<Optional<Copy>> readRedacted(StreamInfo process, String name) {
@@ -185,11 +179,10 @@ public final class InputCopies {
    */
   CompletionStage<Void> delete(String processId, List<StreamDomainEvent<?>> noted) {
     return streamOf(processId)
-        .thenCompose(
-            process ->
-                Loop.together(
-                    noted.stream().filter(it -> it.version() >= process.firstVersion()).toList(),
-                    it -> delete(process, InputNote.in(it).orElseThrow(), it.version())));
+        .thenCompose(process ->
+            Loop.together(
+                noted.stream().filter(it -> it.version() >= process.firstVersion()).toList(),
+                it -> delete(process, InputNote.in(it).orElseThrow(), it.version())));
   }
 
   private CompletionStage<Void> delete(StreamInfo process, InputNote note, long version) {

@@ -38,14 +38,13 @@ record InputNote(String streamId, long version, String inputId, long parts, bool
 
   static Optional<InputNote> in(StreamDomainEvent<?> stored) {
     return Memos.string(stored, ID)
-        .map(
-            id ->
-                new InputNote(
-                    Memos.string(stored, STREAM).orElseThrow(),
-                    Memos.number(stored, VERSION).orElseThrow(),
-                    id,
-                    Math.max(1, Memos.number(stored, PARTS).orElse(0L)),
-                    Memos.string(stored, PERSONAL).isPresent()));
+        .map(id ->
+            new InputNote(
+                Memos.string(stored, STREAM).orElseThrow(),
+                Memos.number(stored, VERSION).orElseThrow(),
+                id,
+                Math.max(1, Memos.number(stored, PARTS).orElse(0L)),
+                Memos.string(stored, PERSONAL).isPresent()));
   }
 
   EventMetadata addTo(EventMetadata metadata) {

@@ -96,10 +96,9 @@ public final class ProcessQueues {
               ? completedFuture(false)
               : outbox
                   .load(id)
-                  .thenCompose(
-                      state ->
-                          new QueueRun(parts, id, state, Optional.empty(), Long.MIN_VALUE, goesOn)
-                              .upTo(eventMillis))
+                  .thenCompose(state ->
+                      new QueueRun(parts, id, state, Optional.empty(), Long.MIN_VALUE, goesOn)
+                          .upTo(eventMillis))
                   .exceptionally(failure -> Set.of())
                   .thenCompose(take);
         };
@@ -128,17 +127,16 @@ public final class ProcessQueues {
         goesOn,
         state ->
             messageOf(entry, state)
-                .thenCompose(
-                    found -> {
-                      if (found.isPresent()) {
-                        return new QueueRun(parts, id, state, found, entry.dueMillis(), goesOn)
-                            .toItsEnd(entry.attemptMillis() - Firings.MIN_BACKOFF_MILLIS);
-                      }
-                      parts.failed().warnIfDropped(entry, state);
-                      boolean isEmpty =
-                          state.commands().isEmpty() && state.timedToCome().findAny().isEmpty();
-                      return isEmpty ? completedFuture(true) : outbox.confirm(id);
-                    }));
+                .thenCompose(found -> {
+                  if (found.isPresent()) {
+                    return new QueueRun(parts, id, state, found, entry.dueMillis(), goesOn)
+                        .toItsEnd(entry.attemptMillis() - Firings.MIN_BACKOFF_MILLIS);
+                  }
+                  parts.failed().warnIfDropped(entry, state);
+                  boolean isEmpty =
+                      state.commands().isEmpty() && state.timedToCome().findAny().isEmpty();
+                  return isEmpty ? completedFuture(true) : outbox.confirm(id);
+                }));
   }
 
   /**

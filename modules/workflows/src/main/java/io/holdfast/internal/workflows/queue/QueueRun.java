@@ -134,10 +134,9 @@ final class QueueRun {
     Stream<Queued> earlier =
         state
             .timedToCome()
-            .filter(
-                it ->
-                    goal.map(own -> Queued.ORDER.compare(it, state.timed().apply(own.id())) < 0)
-                        .orElse(true));
+            .filter(it ->
+                goal.map(own -> Queued.ORDER.compare(it, state.timed().apply(own.id())) < 0)
+                    .orElse(true));
     if (passed.addAll(earlier.map(Queued::id).filter(overtaken::contains).toList())) {
       failed.warnOfOvertaking(id);
     }
@@ -160,24 +159,21 @@ final class QueueRun {
     return parts
         .messages()
         .withIds(id, old.stream().filter(it -> !hasFiredUnseen.containsKey(it)).toList())
-        .thenAccept(
-            found -> {
-              found.forEach(it -> hasFiredUnseen.put(it.id(), marks.hasFiredUnseen(it.envelope())));
-              old.stream().filter(it -> hasFiredUnseen.getOrDefault(it, true)).forEach(passed::add);
-              goal.ifPresent(it -> passed.remove(it.id()));
-            });
+        .thenAccept(found -> {
+          found.forEach(it -> hasFiredUnseen.put(it.id(), marks.hasFiredUnseen(it.envelope())));
+          old.stream().filter(it -> hasFiredUnseen.getOrDefault(it, true)).forEach(passed::add);
+          goal.ifPresent(it -> passed.remove(it.id()));
+        });
   }
 
   private CompletionStage<Boolean> reload() {
     return outbox
         .load(id)
-        .thenApply(
-            now -> {
-              refusedRounds +=
-                  !state.commands().isEmpty() && now.refusedAt() > state.length() ? 1 : 0;
-              state = now;
-              return true;
-            });
+        .thenApply(now -> {
+          refusedRounds += !state.commands().isEmpty() && now.refusedAt() > state.length() ? 1 : 0;
+          state = now;
+          return true;
+        });
   }
 
   private boolean isLooping() {
@@ -189,13 +185,12 @@ final class QueueRun {
       return outbox.confirm(id).thenApply(this::end);
     }
     return openCommands()
-        .thenCompose(
-            open -> {
-              List<Outbox.Open> ready = readyAmong(open);
-              return goal.isEmpty() && inputs.isEmpty() && ready.size() == open.size()
-                  ? sendLastRound(ready).thenApply(this::end)
-                  : advance(ready);
-            });
+        .thenCompose(open -> {
+          List<Outbox.Open> ready = readyAmong(open);
+          return goal.isEmpty() && inputs.isEmpty() && ready.size() == open.size()
+              ? sendLastRound(ready).thenApply(this::end)
+              : advance(ready);
+        });
   }
 
   private CompletionStage<Boolean> sendLastRound(List<Outbox.Open> ready) {
@@ -260,11 +255,10 @@ final class QueueRun {
             .toList();
     return outbox
         .open(id, unread)
-        .thenApply(
-            open -> {
-              open.stream().filter(it -> it.command().isWaitingInput()).forEach(inputs::add);
-              return open.stream().filter(it -> !it.command().isWaitingInput()).toList();
-            });
+        .thenApply(open -> {
+          open.stream().filter(it -> it.command().isWaitingInput()).forEach(inputs::add);
+          return open.stream().filter(it -> !it.command().isWaitingInput()).toList();
+        });
   }
 
   private long firstDue() {
@@ -312,11 +306,10 @@ final class QueueRun {
       eventsWait |=
           time.isPresent()
               && waiting()
-                  .anyMatch(
-                      timed ->
-                          timed.isCommand()
-                              && timed.declared() < declared
-                              && timed.dueMillis() < time.get());
+                  .anyMatch(timed ->
+                      timed.isCommand()
+                          && timed.declared() < declared
+                          && timed.dueMillis() < time.get());
       if (time.isEmpty() || !eventsWait) {
         ready.add(it);
       }
@@ -351,25 +344,23 @@ final class QueueRun {
     }
     passed.add(next.id());
     return deliverEarlier(next)
-        .exceptionallyCompose(
-            failure -> {
-              if (!failed.mayBeOvertaken() || StageFailures.isOutage(failure)) {
-                return failedFuture(failure);
-              }
-              failed.warnOfOvertaking(id);
-              return completedFuture(true);
-            });
+        .exceptionallyCompose(failure -> {
+          if (!failed.mayBeOvertaken() || StageFailures.isOutage(failure)) {
+            return failedFuture(failure);
+          }
+          failed.warnOfOvertaking(id);
+          return completedFuture(true);
+        });
   }
 
   private CompletionStage<Boolean> deliver(StoredMessage timed) {
     return outbox
         .deliverTimed(timed, goesOn)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null && !StageFailures.isOutage(failure)) {
-                failed.add(timed, state, parts.clock().millis());
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null && !StageFailures.isOutage(failure)) {
+            failed.add(timed, state, parts.clock().millis());
+          }
+        });
   }
 
   /** If it fails, its own entry reports that, and retries it. */

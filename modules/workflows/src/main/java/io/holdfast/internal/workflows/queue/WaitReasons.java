@@ -55,23 +55,20 @@ public final class WaitReasons {
     String reason =
         failedInput
             .map(it -> it.id().equals(waiting.id()) ? "its own step" + PARKED : input(it))
-            .or(
-                () ->
-                    commands.stream()
-                        .filter(it -> it.failedAt() > 0)
-                        .findFirst()
-                        .map(it -> name(it) + PARKED))
-            .or(
-                () ->
-                    firstTimed
-                        .filter(it -> it.due().orElseThrow().toEpochMilli() < time)
-                        .map(this::timed))
-            .or(
-                () ->
-                    commands.stream()
-                        .filter(it -> VirtualTime.precedes(it, time))
-                        .findFirst()
-                        .map(it -> "the answer to " + name(it)))
+            .or(() ->
+                commands.stream()
+                    .filter(it -> it.failedAt() > 0)
+                    .findFirst()
+                    .map(it -> name(it) + PARKED))
+            .or(() ->
+                firstTimed
+                    .filter(it -> it.due().orElseThrow().toEpochMilli() < time)
+                    .map(this::timed))
+            .or(() ->
+                commands.stream()
+                    .filter(it -> VirtualTime.precedes(it, time))
+                    .findFirst()
+                    .map(it -> "the answer to " + name(it)))
             .orElse("earlier messages of its process");
     return new WaitingEvent(
         note.streamId(), note.version(), waiting.envelope().recordedAt(), reason);

@@ -84,19 +84,15 @@ public record WaitingInputs(
             ? read(first.streamId(), first.version(), events.get(events.size() - 1).version())
             : completedFuture(events);
     return allParts
-        .thenApply(
-            stored ->
-                stored.stream()
-                    .collect(
-                        Collectors.groupingBy(StreamDomainEvent::version, Collectors.counting())))
-        .thenCompose(
-            parts ->
-                postpone(processId, first, parts, seen::requireNear)
-                    .thenCompose(
-                        waits ->
-                            waits
-                                ? addFollowers(processId, seen, events, parts)
-                                : completedFuture(List.of())));
+        .thenApply(stored ->
+            stored.stream()
+                .collect(Collectors.groupingBy(StreamDomainEvent::version, Collectors.counting())))
+        .thenCompose(parts ->
+            postpone(processId, first, parts, seen::requireNear)
+                .thenCompose(waits ->
+                    waits
+                        ? addFollowers(processId, seen, events, parts)
+                        : completedFuture(List.of())));
   }
 
   private CompletionStage<List<StreamDomainEvent<?>>> addFollowers(
@@ -133,12 +129,11 @@ public record WaitingInputs(
     List<CompletableFuture<Boolean>> ends =
         calls.stream().map(it -> it.exceptionally(failure -> false).toCompletableFuture()).toList();
     return Loop.together(ends, it -> it)
-        .thenApply(
-            done ->
-                IntStream.range(0, ends.size())
-                    .filter(i -> ends.get(i).getNow(false))
-                    .mapToObj(items::get)
-                    .toList());
+        .thenApply(done ->
+            IntStream.range(0, ends.size())
+                .filter(i -> ends.get(i).getNow(false))
+                .mapToObj(items::get)
+                .toList());
   }
 
   /**
@@ -154,11 +149,10 @@ public record WaitingInputs(
     Map<InputNote, CompletionStage<List<StreamDomainEvent<?>>>> ranges = readRanges(all);
     List<CompletableFuture<Found>> prepared =
         all.stream()
-            .map(
-                it ->
-                    requireNonNull(ranges.get(InputNote.of(it)))
-                        .thenCompose(range -> prepare(it, range))
-                        .toCompletableFuture())
+            .map(it ->
+                requireNonNull(ranges.get(InputNote.of(it)))
+                    .thenCompose(range -> prepare(it, range))
+                    .toCompletableFuture())
             .toList();
     List<Found> found = new ArrayList<>();
     return Loop.allPass(
@@ -167,13 +161,12 @@ public record WaitingInputs(
                 it.handle(
                     (one, failure) -> failure == null && one.input().isPresent() && found.add(one)))
         .thenCompose(done -> prepared.get(0))
-        .thenCompose(
-            done ->
-                found.isEmpty()
-                    ? giveUp(
-                        first,
-                        "it is erased without a redacted form, or deleted without a copy, or the manager no longer watches its entity type")
-                    : resumeAll(found, knownLength));
+        .thenCompose(done ->
+            found.isEmpty()
+                ? giveUp(
+                    first,
+                    "it is erased without a redacted form, or deleted without a copy, or the manager no longer watches its entity type")
+                : resumeAll(found, knownLength));
   }
 
   /** By note, a read that includes its event. Close versions of a stream share one. */
@@ -202,11 +195,10 @@ public record WaitingInputs(
   /** Another event of the range may be unreadable. */
   private CompletionStage<List<StreamDomainEvent<?>>> unlessFailed(
       CompletionStage<List<StreamDomainEvent<?>>> range, InputNote note) {
-    return range.exceptionallyCompose(
-        failure ->
-            StageFailures.isOutage(failure)
-                ? failedFuture(failure)
-                : read(note.streamId(), note.version(), note.version()));
+    return range.exceptionallyCompose(failure ->
+        StageFailures.isOutage(failure)
+            ? failedFuture(failure)
+            : read(note.streamId(), note.version(), note.version()));
   }
 
   /** After a restore, another event may have the version of a lost one, so its id counts, too. */
@@ -219,12 +211,11 @@ public record WaitingInputs(
     if (found.isEmpty()) {
       return copies
           .read(waiting.processId(), note)
-          .thenApply(
-              copy ->
-                  new Found(
-                      waiting,
-                      copy.flatMap(it -> routing.inputOf(note.streamId(), it.payload())),
-                      copy.map(InputCopies.Copy::isPersonal).orElse(false)));
+          .thenApply(copy ->
+              new Found(
+                  waiting,
+                  copy.flatMap(it -> routing.inputOf(note.streamId(), it.payload())),
+                  copy.map(InputCopies.Copy::isPersonal).orElse(false)));
     } else if (parts.size() > note.parts()) {
       throw new ParkEventException(
           "an upcaster has split event %s of stream '%s' into %s parts while it waited as %s, so the process would miss some; replay it with a build that does not split it, or discard it"

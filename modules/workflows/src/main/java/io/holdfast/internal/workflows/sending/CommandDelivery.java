@@ -64,18 +64,16 @@ public record CommandDelivery(
             needsTiming(command, accepted) ? command.metadata() : command.untimedMetadata())
         .tryCommit(
             byStream -> subjects.addAll(byStream.getOrDefault(targets.streamOf(command), Set.of())))
-        .handle(
-            (result, failure) ->
-                failure == null
-                    ? afterDecision(command, accepted, result, subjects)
-                    : afterFailure(command, accepted, StageFailures.unwrap(failure)))
+        .handle((result, failure) ->
+            failure == null
+                ? afterDecision(command, accepted, result, subjects)
+                : afterFailure(command, accepted, StageFailures.unwrap(failure)))
         .thenCompose(stored -> stored.thenApply(done -> true))
-        .exceptionallyCompose(
-            failure ->
-                command.due().isPresent()
-                        && StageFailures.unwrap(failure) instanceof StreamClosedException
-                    ? sendAlone(command)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            command.due().isPresent()
+                    && StageFailures.unwrap(failure) instanceof StreamClosedException
+                ? sendAlone(command)
+                : failedFuture(failure));
   }
 
   /**
@@ -139,9 +137,8 @@ public record CommandDelivery(
     return processes
         .formerOffers
         .isSettled(event)
-        .thenCompose(
-            isSettled ->
-                isSettled ? completedFuture(true) : StageFailures.ignoringClosed(send.get()))
+        .thenCompose(isSettled ->
+            isSettled ? completedFuture(true) : StageFailures.ignoringClosed(send.get()))
         .thenCompose(sent -> processes.formerOffers.settle(event));
   }
 
@@ -160,11 +157,10 @@ public record CommandDelivery(
     var reason = new CommandRefusedException("an operator has discarded the command");
     return StageFailures.ignoringClosed(
         StageFailures.<Boolean>caught(() -> refuse(command, reason, Set.of()))
-            .exceptionallyCompose(
-                failure ->
-                    StageFailures.isOutage(failure)
-                        ? failedFuture(failure)
-                        : refusals.storeWithoutReaction(command, reason, failure)));
+            .exceptionallyCompose(failure ->
+                StageFailures.isOutage(failure)
+                    ? failedFuture(failure)
+                    : refusals.storeWithoutReaction(command, reason, failure)));
   }
 
   private CompletionStage<Boolean> refuse(

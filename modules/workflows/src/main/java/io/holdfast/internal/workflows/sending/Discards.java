@@ -53,26 +53,23 @@ public record Discards(
    */
   CompletionStage<DiscardMeaning> meaningOf(StoredMessage command, long memo) {
     return host.discardMeaningOf(command.envelope().streamId(), memo)
-        .thenCompose(
-            stored ->
-                stored.isPresent()
-                    ? completedFuture(stored.get())
-                    : wasMeantAsRefusal(command, memo)
-                        .thenApply(
-                            was -> was ? DiscardMeaning.REFUSED : DiscardMeaning.NEVER_MIND));
+        .thenCompose(stored ->
+            stored.isPresent()
+                ? completedFuture(stored.get())
+                : wasMeantAsRefusal(command, memo)
+                    .thenApply(was -> was ? DiscardMeaning.REFUSED : DiscardMeaning.NEVER_MIND));
   }
 
   private CompletionStage<Boolean> wasMeantAsRefusal(StoredMessage command, long memo) {
     return start
         .marks()
-        .thenCompose(
-            marks -> {
-              if (marks.predate(command.envelope())) { // 37a8bd50 did not compensate these, either.
-                return completedFuture(false);
-              }
-              return marks.builds().isEmpty() // Then a2bd545d has never run this manager.
-                  ? completedFuture(true)
-                  : log.listsAsUnhandled(command.envelope().streamId(), memo);
-            });
+        .thenCompose(marks -> {
+          if (marks.predate(command.envelope())) { // 37a8bd50 did not compensate these, either.
+            return completedFuture(false);
+          }
+          return marks.builds().isEmpty() // Then a2bd545d has never run this manager.
+              ? completedFuture(true)
+              : log.listsAsUnhandled(command.envelope().streamId(), memo);
+        });
   }
 }

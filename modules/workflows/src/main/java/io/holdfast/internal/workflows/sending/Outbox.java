@@ -124,16 +124,15 @@ public final class Outbox {
     return load(processId)
         .thenCompose(state -> open(processId, state.commandIds()))
         .thenApply(all -> all.subList(0, all.stream().map(Open::memo).toList().indexOf(memo) + 1))
-        .thenCompose(
-            upToIt ->
-                Loop.each(
-                    upToIt.stream()
-                        .filter(it -> it.memo() > 0 || it.command().inputMillis().isEmpty())
-                        .toList(),
-                    open ->
-                        open.memo() > 0 && open.memo() < memo
-                            ? answerDiscarded(open)
-                            : deliver(open.command(), () -> true)));
+        .thenCompose(upToIt ->
+            Loop.each(
+                upToIt.stream()
+                    .filter(it -> it.memo() > 0 || it.command().inputMillis().isEmpty())
+                    .toList(),
+                open ->
+                    open.memo() > 0 && open.memo() < memo
+                        ? answerDiscarded(open)
+                        : deliver(open.command(), () -> true)));
   }
 
   private static CompletionStage<Boolean> unlessCancelled(
@@ -190,12 +189,11 @@ public final class Outbox {
     }
     return discards
         .meaningOf(command, memo)
-        .thenCompose(
-            meaning ->
-                switch (meaning) {
-                  case REFUSED -> delivery.refuseDiscarded(command);
-                  case NEVER_MIND -> processes.drop(command);
-                });
+        .thenCompose(meaning ->
+            switch (meaning) {
+              case REFUSED -> delivery.refuseDiscarded(command);
+              case NEVER_MIND -> processes.drop(command);
+            });
   }
 
   private CompletionStage<Boolean> sendOrRecordFailure(
@@ -205,11 +203,10 @@ public final class Outbox {
     }
     return counted(
         StageFailures.caught(send)
-            .exceptionallyCompose(
-                failure ->
-                    StageFailures.isOutage(failure)
-                        ? failedFuture(failure)
-                        : processes.recordFailure(open.command()).thenApply(recorded -> false)));
+            .exceptionallyCompose(failure ->
+                StageFailures.isOutage(failure)
+                    ? failedFuture(failure)
+                    : processes.recordFailure(open.command()).thenApply(recorded -> false)));
   }
 
   private CompletionStage<Boolean> deliver(StoredMessage message, BooleanSupplier goesOn) {
@@ -223,11 +220,10 @@ public final class Outbox {
     }
     Supplier<CompletionStage<Boolean>> send =
         () -> unlessCancelled(goesOn, () -> times.measure(message, delivery::send));
-    return message.withheld(
-        () -> {
-          String target = delivery.targets().streamOf(message);
-          return byStream.run(target, () -> callsByStream.run(target, send));
-        });
+    return message.withheld(() -> {
+      String target = delivery.targets().streamOf(message);
+      return byStream.run(target, () -> callsByStream.run(target, send));
+    });
   }
 
   private CompletionStage<Boolean> answering(

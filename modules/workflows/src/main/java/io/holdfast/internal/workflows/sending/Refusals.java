@@ -82,11 +82,10 @@ public final class Refusals {
         store
             .serializer()
             .<Class<?>>map(it -> it.payloadClasses().get(type))
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "a command of type '%s' is erased, and the serializer's payloadClasses() has no class for it, so onRefused cannot be called; compensate it yourself, and discard it"
-                            .formatted(type))));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "a command of type '%s' is erased, and the serializer's payloadClasses() has no class for it, so onRefused cannot be called; compensate it yourself, and discard it"
+                        .formatted(type))));
   }
 
   CompletionStage<Boolean> storeWithoutReaction(
@@ -107,16 +106,15 @@ public final class Refusals {
       StoredMessage command, Answer answer, CommandRefusedException reason, Set<String> subjects) {
     return processes
         .answer(answer, command.metadata().with(EXCEPTION, reason.getClass().getName()))
-        .thenCompose(
-            stored -> {
-              if (stored.isEmpty()) {
-                return completedFuture(true);
-              }
-              count.incrementAndGet();
-              answer.input().ifPresent(input -> warnIfLost(command, input, stored.get()));
-              return saveMessage(command, subjects, String.valueOf(reason.getMessage()))
-                  .thenApply(done -> true);
-            });
+        .thenCompose(stored -> {
+          if (stored.isEmpty()) {
+            return completedFuture(true);
+          }
+          count.incrementAndGet();
+          answer.input().ifPresent(input -> warnIfLost(command, input, stored.get()));
+          return saveMessage(command, subjects, String.valueOf(reason.getMessage()))
+              .thenApply(done -> true);
+        });
   }
 
   private void warnIfLost(
@@ -152,14 +150,13 @@ public final class Refusals {
             process -> command.envelope().version(),
             Memos.asState(message),
             subjects.stream().findFirst().orElse(null))
-        .exceptionally(
-            failure -> {
-              LOG.debug(
-                  "The message of a refusal in '{}' is not saved",
-                  command.envelope().streamId(),
-                  failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          LOG.debug(
+              "The message of a refusal in '{}' is not saved",
+              command.envelope().streamId(),
+              failure);
+          return null;
+        });
   }
 
   /** The latest refusals of a process, oldest first. */
@@ -180,13 +177,12 @@ public final class Refusals {
     List<ProcessInfo.RefusedCommand> found = new ArrayList<>();
     return Reads.pages(store, process.streamId(), ReadStreamOptions.all().reversed(), collect)
         .thenCompose(done -> processes.messages.withIds(processId, answers.keySet()))
-        .thenCompose(
-            commands ->
-                Loop.each(
-                    commands.stream().filter(command -> !command.parts().isEmpty()).toList(),
-                    command ->
-                        describe(process, command, requireNonNull(answers.get(command.id())))
-                            .thenAccept(found::add)))
+        .thenCompose(commands ->
+            Loop.each(
+                commands.stream().filter(command -> !command.parts().isEmpty()).toList(),
+                command ->
+                    describe(process, command, requireNonNull(answers.get(command.id())))
+                        .thenAccept(found::add)))
         .thenApply(done -> found);
   }
 
@@ -194,12 +190,11 @@ public final class Refusals {
       StreamInfo process, StoredMessage command, StreamDomainEvent<?> answer) {
     return store
         .readSnapshot(process, SNAPSHOT_PREFIX + command.id(), /* schemaVersion= */ 1)
-        .thenApply(
-            saved ->
-                new ProcessInfo.RefusedCommand(
-                    command.toMessage(),
-                    answer.recordedAt(),
-                    Memos.string(answer, EXCEPTION).orElseThrow(),
-                    saved.flatMap(Memos::contentOf)));
+        .thenApply(saved ->
+            new ProcessInfo.RefusedCommand(
+                command.toMessage(),
+                answer.recordedAt(),
+                Memos.string(answer, EXCEPTION).orElseThrow(),
+                saved.flatMap(Memos::contentOf)));
   }
 }

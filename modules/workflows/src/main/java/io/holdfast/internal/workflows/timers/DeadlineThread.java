@@ -220,12 +220,11 @@ public final class DeadlineThread {
             wheel
                 .store()
                 .getStreamInfo(id)
-                .thenAccept(
-                    slot -> {
-                      if (slot.exists()) {
-                        own.grown(id, slot.version());
-                      }
-                    }));
+                .thenAccept(slot -> {
+                  if (slot.exists()) {
+                    own.grown(id, slot.version());
+                  }
+                }));
   }
 
   /** Tells the runner of each slot to which any node adds. Completes when the feed ends. */

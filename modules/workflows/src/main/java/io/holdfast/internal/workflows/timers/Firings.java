@@ -120,11 +120,10 @@ public final class Firings {
     var unused =
         StageFailures.<Boolean>caught(
                 () -> target.fire(taken.deadline(), watermark.horizonOf(taken.deadline())))
-            .whenComplete(
-                (isDone, failure) -> {
-                  outcomes.add(new Outcome(taken, Boolean.TRUE.equals(isDone), failure));
-                  wake.run();
-                });
+            .whenComplete((isDone, failure) -> {
+              outcomes.add(new Outcome(taken, Boolean.TRUE.equals(isDone), failure));
+              wake.run();
+            });
     return true;
   }
 

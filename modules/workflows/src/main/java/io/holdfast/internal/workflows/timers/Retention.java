@@ -32,15 +32,13 @@ public record Retention(
     return streams
         .store()
         .readStream(streamId, Reads.versions(entry.version(), entry.version()))
-        .thenCompose(
-            page ->
-                page.stream().closed()
-                        || page.events().stream()
-                            .noneMatch(it -> it.payload() instanceof ProcessEnded)
-                    ? completedFuture(null)
-                    : finishTime(entry.processId(), wheel.nowMillis())
-                        .thenCompose(
-                            finish -> deleteAt(finish + delayMillis, page.stream(), entry, wheel)));
+        .thenCompose(page ->
+            page.stream().closed()
+                    || page.events().stream().noneMatch(it -> it.payload() instanceof ProcessEnded)
+                ? completedFuture(null)
+                : finishTime(entry.processId(), wheel.nowMillis())
+                    .thenCompose(
+                        finish -> deleteAt(finish + delayMillis, page.stream(), entry, wheel)));
   }
 
   /** The time of its last event, or a time before which an open command will have no answer. */
@@ -48,18 +46,17 @@ public record Retention(
     return processes
         .load(id)
         .thenCompose(state -> processes.messages.toCome(id, state, start))
-        .thenCompose(
-            open ->
-                open.isEmpty()
-                    ? streams
-                        .store()
-                        .readLastEvent(streams.streamId(id))
-                        .thenApply(last -> last.map(StreamDomainEvent::timestamp).orElse(0L))
-                    : completedFuture(
-                        open.stream()
-                            .flatMap(it -> it.due().stream())
-                            .map(Instant::toEpochMilli)
-                            .reduce(nowMillis + MIN_WAIT_MILLIS, Math::max)));
+        .thenCompose(open ->
+            open.isEmpty()
+                ? streams
+                    .store()
+                    .readLastEvent(streams.streamId(id))
+                    .thenApply(last -> last.map(StreamDomainEvent::timestamp).orElse(0L))
+                : completedFuture(
+                    open.stream()
+                        .flatMap(it -> it.due().stream())
+                        .map(Instant::toEpochMilli)
+                        .reduce(nowMillis + MIN_WAIT_MILLIS, Math::max)));
   }
 
   /** The exact version lets any append win that has come since the first read. */

@@ -207,15 +207,14 @@ public final class TimingWheel {
   CompletionStage<Page> read(String slot, long from, long to) {
     return store()
         .readStream(slot, ReadStreamOptions.all().fromVersion(from).toVersion(to).limit(PAGE))
-        .thenApply(
-            page -> {
-              List<Entry> entries =
-                  page.events().stream()
-                      .map(event -> new Entry(event.version(), slots.typed(event).payload()))
-                      .toList();
-              long lastOfRange = Math.min(to, page.currentVersion());
-              long firstUnread = page.continueFrom().orElse(lastOfRange + 1);
-              return new Page(entries, /* readTo= */ firstUnread - 1, page.stream());
-            });
+        .thenApply(page -> {
+          List<Entry> entries =
+              page.events().stream()
+                  .map(event -> new Entry(event.version(), slots.typed(event).payload()))
+                  .toList();
+          long lastOfRange = Math.min(to, page.currentVersion());
+          long firstUnread = page.continueFrom().orElse(lastOfRange + 1);
+          return new Page(entries, /* readTo= */ firstUnread - 1, page.stream());
+        });
   }
 }

@@ -93,12 +93,11 @@ public final class Watermark {
             .thenCompose(unhandled -> assign(nowMillis, unhandled));
     pending.add(ended);
     var unused =
-        ended.whenComplete(
-            (done, thrown) -> {
-              failure =
-                  Optional.ofNullable(thrown).map(StageFailures::unwrap).map(Throwable::getMessage);
-              wake.run();
-            });
+        ended.whenComplete((done, thrown) -> {
+          failure =
+              Optional.ofNullable(thrown).map(StageFailures::unwrap).map(Throwable::getMessage);
+          wake.run();
+        });
   }
 
   /** The first event that would hold back all deadlines in a check. */
@@ -118,14 +117,13 @@ public final class Watermark {
     check.streams().add(events.streamId());
     Optional<Set<String>> known = Optional.ofNullable(concerned.get(events));
     return (known.isPresent() ? completedFuture(known) : routing.concernedBy(events))
-        .thenAccept(
-            found ->
-                found.ifPresentOrElse(
-                    ids -> {
-                      concerned.put(events, ids);
-                      ids.forEach(id -> check.processes().put(id, events));
-                    },
-                    () -> check.unassigned().add(events)));
+        .thenAccept(found ->
+            found.ifPresentOrElse(
+                ids -> {
+                  concerned.put(events, ids);
+                  ids.forEach(id -> check.processes().put(id, events));
+                },
+                () -> check.unassigned().add(events)));
   }
 
   /** Takes the results of the checks in their order. Returns whether there is a new one. */
@@ -179,11 +177,10 @@ public final class Watermark {
       return parked(check.unassigned().get(0), "may concern any process");
     }
     return heldProcess
-        .map(
-            id ->
-                check.processes().containsKey(id)
-                    ? parked(check.processes().get(id), "holds back process '%s'".formatted(id))
-                    : "a command of process '%s'".formatted(id))
+        .map(id ->
+            check.processes().containsKey(id)
+                ? parked(check.processes().get(id), "holds back process '%s'".formatted(id))
+                : "a command of process '%s'".formatted(id))
         .orElse(isChecking() ? earlier : "earlier commands and deadlines, which are being sent");
   }
 
