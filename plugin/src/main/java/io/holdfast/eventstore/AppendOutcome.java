@@ -113,16 +113,13 @@ public sealed interface AppendOutcome extends HasWriteStatus {
 
   /** The outcome that corresponds to an exception of the event store. */
   static AppendOutcome of(EventStoreException failure) {
-    if (failure instanceof ConcurrencyException conflict) {
-      return new Conflict(conflict);
-    } else if (failure instanceof RejectedException rejected) {
-      return new Rejected(rejected);
-    } else if (failure instanceof OverloadedException overloaded) {
-      return new Overloaded(overloaded);
-    } else if (failure instanceof UnavailableException unavailable) {
-      return new Unavailable(unavailable);
-    }
-    return new Unknown((UnknownOutcomeException) failure);
+    return switch (failure) {
+      case ConcurrencyException conflict -> new Conflict(conflict);
+      case RejectedException rejected -> new Rejected(rejected);
+      case OverloadedException overloaded -> new Overloaded(overloaded);
+      case UnavailableException unavailable -> new Unavailable(unavailable);
+      default -> new Unknown((UnknownOutcomeException) failure);
+    };
   }
 
   /** Whether the events are stored. */

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Waits for results, for virtual threads (Java 21 or later) and other threads that may block. One
- * method is enough for all calls: those of {@link EventStore}, {@link TypedStreams}, {@link
+ * Waits for results, for virtual threads and other threads that may block. One method is enough for
+ * all calls: those of {@link EventStore}, {@link TypedStreams}, {@link
  * io.holdfast.eventstore.decider.CommandService} and {@link
  * io.holdfast.eventstore.subscription.DurableSubscription}.
  *

@@ -98,6 +98,7 @@ public final class CompositeEventSerializer implements EventSerializer {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public SerializedPayload serialize(String type, Object payload) {
     EventSerializer writer = writerOf(payload);
     SerializedPayload serialized = writer.serialize(type, payload);
@@ -123,6 +124,7 @@ public final class CompositeEventSerializer implements EventSerializer {
   }
 
   /** The event's class may have moved to a serializer that encrypts. */
+  @SuppressWarnings("ReferenceEquality")
   private boolean isEncryptedToday(String type, SerializedPayload payload) {
     List<TypedPayload> parts;
     try {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.serialization;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;
@@ -63,7 +64,7 @@ class NoClassNamesTest {
         }) {
       String type = serializer.typeOf(payload).orElseThrow();
       SerializedPayload stored = serializer.serialize(type, payload);
-      assertThat(type + stored.contentType() + stored.bytes().decodeString("ISO-8859-1"))
+      assertThat(type + stored.contentType() + stored.bytes().decodeString(ISO_8859_1))
           .doesNotContainIgnoringCase("Verbose")
           .doesNotContainIgnoringCase("Timestamp")
           .doesNotContain("com.google")

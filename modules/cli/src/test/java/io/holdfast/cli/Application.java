@@ -49,6 +49,7 @@ public record Application(ActorSystem<Void> system, EventStore store) implements
   }
 
   /** The clock is that of all stores of the node. */
+  @SuppressWarnings("ReferenceEquality")
   public static Application start(
       Config cassandra, String keyspace, int partitionSize, InstantSource clock) {
     ActorSystem<Void> system =

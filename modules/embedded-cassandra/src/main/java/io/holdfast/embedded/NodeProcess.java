@@ -94,7 +94,7 @@ final class NodeProcess {
    * Calls {@code report} with the exit status when the process ends, unless the end was requested.
    */
   void onDeath(IntConsumer report) {
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         process
             .onExit()
             .thenAccept(ended -> {

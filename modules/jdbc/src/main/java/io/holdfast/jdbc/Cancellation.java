@@ -40,7 +40,7 @@ final class Cancellation {
    */
   synchronized void cancel(JdbcWork abort) {
     if (!isOver) {
-      statements.forEach(statement -> attempt(unused -> statement.cancel()));
+      statements.forEach(statement -> attempt(_ -> statement.cancel()));
       attempt(abort);
       attempt(Connection::close);
     }

@@ -17,6 +17,7 @@ final class GuardedConnection {
   /**
    * @param statements gets each statement that the connection creates
    */
+  @SuppressWarnings("ReferenceEquality")
   static Connection of(Connection connection, Consumer<Statement> statements) {
     return (Connection)
         Proxy.newProxyInstance(

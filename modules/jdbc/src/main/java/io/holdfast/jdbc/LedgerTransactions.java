@@ -164,7 +164,7 @@ final class LedgerTransactions implements LedgerStore {
     CountDownLatch retry = retries.remove(instance);
     if (retry != null) {
       Duration limit = WaitLimits.ofBatch(definition.handlerTimeout()).lock();
-      var unused = retry.await(WaitLimits.millis(limit), TimeUnit.MILLISECONDS);
+      var _ = retry.await(WaitLimits.millis(limit), TimeUnit.MILLISECONDS);
     }
   }
 

@@ -260,7 +260,7 @@ final class Transaction implements TransactionRunner.Participant {
 
   @Override
   public void beforeCommit() throws Exception {
-    runAndBlame(unused -> replacePlaceholder());
+    runAndBlame(_ -> replacePlaceholder());
     isCommitting = true;
   }
 

@@ -46,7 +46,7 @@ final class ProducerSettings {
     settings.put("key.serializer", StringSerializer.class);
     settings.put("value.serializer", ByteArraySerializer.class);
     try {
-      var unused = new ProducerConfig(settings); // checks names of classes, and ranges
+      var _ = new ProducerConfig(settings); // checks names of classes, and ranges
     } catch (ConfigException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }

@@ -74,7 +74,7 @@ final class Transmission {
     try {
       for (int i = 0; i < records.size(); i++) {
         int index = i;
-        var unused =
+        var _ =
             producer.send(
                 records.get(i),
                 (stored, cause) -> {

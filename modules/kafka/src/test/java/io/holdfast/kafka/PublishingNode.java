@@ -86,7 +86,7 @@ record PublishingNode(ActorSystem<?> system, EventStore store, DurableSubscripti
         await().atMost(Patience.WHOLE_JOB).until(() -> !ProducerWatch.SENT_KEYS.isEmpty());
         Orders.append(node.store, 21, 22);
         System.out.println("sending");
-        var unused = input.readLine();
+        var _ = input.readLine();
       }
     } catch (Exception e) {
       System.out.println(e);

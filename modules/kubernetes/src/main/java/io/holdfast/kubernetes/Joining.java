@@ -46,7 +46,7 @@ final class Joining {
   }
 
   void start() {
-    var unused = thread.scheduleWithFixedDelay(this::round, 0, 1, TimeUnit.SECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::round, 0, 1, TimeUnit.SECONDS);
   }
 
   void stop() {

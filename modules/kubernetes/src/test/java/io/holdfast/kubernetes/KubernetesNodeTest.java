@@ -224,7 +224,7 @@ class KubernetesNodeTest {
   @Tag("slow")
   @Tag("tooling")
   void withNewClustersForbiddenAPodOnlyJoins() {
-    List<String> pods = Stream.of("a", "b").sorted(Comparator.comparing(this::port)).toList();
+    List<String> pods = Stream.of("a", "b").sorted(Comparator.comparingInt(this::port)).toList();
     list(pods.get(0), "shop", State.RUNNING);
     start(pods.get(0), "holdfast.kubernetes.new-cluster-enabled = off");
     awaitProblem(pods.get(0), "new-cluster-enabled is off");

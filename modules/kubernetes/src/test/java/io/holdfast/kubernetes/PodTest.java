@@ -9,12 +9,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PodTest {
-  private static final String WITHOUT_PORTS =
-      """
-      {"metadata": {"name": "old", "ownerReferences": [{"kind": "%s"}]},
-       "spec": {"containers": [{"name": "app"}]},
-       "status": {"podIP": "127.0.0.5", "containerStatuses": [{"name": "app", "state": {"running": {}}}]}}
-      """;
 
   @Test
   void aPodWithoutTheNamedPortMustAnswerToo() throws IOException {
@@ -29,6 +23,15 @@ class PodTest {
   }
 
   private static Optional<Pod> ownedBy(String kind) throws IOException {
-    return Pod.parse(new ObjectMapper().readTree(WITHOUT_PORTS.formatted(kind)), 7626);
+    return Pod.parse(
+        new ObjectMapper()
+            .readTree(
+                """
+                {"metadata": {"name": "old", "ownerReferences": [{"kind": "%s"}]},
+                 "spec": {"containers": [{"name": "app"}]},
+                 "status": {"podIP": "127.0.0.5", "containerStatuses": [{"name": "app", "state": {"running": {}}}]}}
+                """
+                    .formatted(kind)),
+        7626);
   }
 }

@@ -93,7 +93,7 @@ public final class DurableSubscriptions {
     CompletableFuture<Void> all = CompletableFuture.allOf(starts);
     for (CompletableFuture<?> start : starts) {
       // A refusal does not wait for the other starts.
-      var unused =
+      var _ =
           start.handle((done, failure) -> failure != null && all.completeExceptionally(failure));
     }
     try {

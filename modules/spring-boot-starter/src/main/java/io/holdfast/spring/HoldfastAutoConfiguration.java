@@ -278,6 +278,7 @@ public final class HoldfastAutoConfiguration {
   }
 
   /** Pekko gives a node the status "removed" until it has joined a cluster. */
+  @SuppressWarnings("ReferenceEquality")
   private static boolean isAloneAndUnjoined(ActorSystem<?> system) {
     return ActorSystemConfig.isAlone(system.settings().config())
         && Cluster.get(system).selfMember().status() == MemberStatus.removed();

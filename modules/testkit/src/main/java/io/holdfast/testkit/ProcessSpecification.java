@@ -196,17 +196,18 @@ public final class ProcessSpecification<S, E> {
     }
 
     void take(Object happening) {
-      if (happening instanceof Duration time) {
-        passTo(now.plus(time));
-      } else if (happening instanceof Refused refused) {
-        Sent command = lastSent(refused.command(), "refuse");
-        react(new Input.Refusal<>(command.target(), command.command(), refused.reason()));
-      } else if (happening instanceof Accepted accepted) {
-        react(Input.accepted(lastSent(accepted.command(), "accept").target(), accepted.command()));
-      } else if (happening instanceof Input.Event event && answeredBy(event).isEmpty()) {
-        takeEvent(event);
-      } else {
-        react((Input) happening);
+      switch (happening) {
+        case Duration time -> passTo(now.plus(time));
+        case Refused refused -> {
+          Sent command = lastSent(refused.command(), "refuse");
+          react(new Input.Refusal<>(command.target(), command.command(), refused.reason()));
+        }
+        case Accepted accepted ->
+            react(
+                Input.accepted(
+                    lastSent(accepted.command(), "accept").target(), accepted.command()));
+        case Input.Event event when answeredBy(event).isEmpty() -> takeEvent(event);
+        default -> react((Input) happening);
       }
     }
 

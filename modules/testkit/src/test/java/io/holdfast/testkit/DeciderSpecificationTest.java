@@ -159,7 +159,7 @@ class DeciderSpecificationTest {
           @Override
           public List<String> decide(String command, S state) {
             if (command.equals("refused")) {
-              var unused = evolve.apply(state, command);
+              var _ = evolve.apply(state, command);
               throw new TooLateException(command);
             }
             return List.of(command);

@@ -12,7 +12,7 @@ class ReleasedTestSettingsTest {
   @Test
   void noPropertyIsGone() {
     List<String> asked = new ArrayList<>();
-    var unused =
+    var _ =
         TestSettings.from((String name) -> {
           asked.add(name);
           return Optional.empty();

@@ -160,7 +160,7 @@ public final class Workflows {
       try {
         checked.forEach(workflows::start);
       } catch (RuntimeException e) {
-        var unused = workflows.stop();
+        var _ = workflows.stop();
         throw e;
       }
       // The subscriptions stop by themselves with the actor system; the deadlines do not.

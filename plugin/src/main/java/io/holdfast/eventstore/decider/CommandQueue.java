@@ -155,7 +155,7 @@ final class CommandQueue {
 
     private void startTimer(Entry entry, Duration delay) {
       var reply = entry.command.reply().stage();
-      var unused = Stages.unlessDone(reply, delay, () -> onTimer(entry), SharedThreads.workers());
+      var _ = Stages.unlessDone(reply, delay, () -> onTimer(entry), SharedThreads.workers());
     }
 
     /**
@@ -235,7 +235,7 @@ final class CommandQueue {
       Runnable proceed =
           () -> {
             if (!isClosed) {
-              var unused = turn.thenRunAsync(this::runNextGroup, SharedThreads.workers());
+              var _ = turn.thenRunAsync(this::runNextGroup, SharedThreads.workers());
             }
           };
       // The replies come first, so that their callers' next commands are in the next group.

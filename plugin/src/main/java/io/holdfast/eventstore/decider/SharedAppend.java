@@ -109,7 +109,7 @@ final class SharedAppend {
       List<AppendBatchInput> all = new ArrayList<>();
       batches.forEach(
           (id, batch) -> all.add(new AppendBatchInput(id, batch.events(), batch.expected())));
-      var unused =
+      var _ =
           CompletableFuture.completedFuture(sender) // If it throws, the stage fails.
               .thenCompose(store -> Wrappers.appendCommand(store, all, checksRefusals))
               .whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));

@@ -114,7 +114,7 @@ final class SnapshotKeeper<S> {
       return false;
     }
     // The command's events are stored, so its caller must get no exception. The stage catches all.
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(state)
             .thenApply(due -> snapshot(streamId, due)) // now, before the state changes again
             .thenComposeAsync(due -> SnapshotSubjects.save(store, due), SharedThreads.workers())

@@ -86,7 +86,7 @@ final class StreamLock {
 
   void release() {
     if (isHeld) {
-      var unused = send(/* wanted= */ false);
+      var _ = send(/* wanted= */ false);
     }
   }
 

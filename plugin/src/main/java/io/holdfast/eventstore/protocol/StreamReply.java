@@ -149,6 +149,7 @@ public sealed interface StreamReply extends StreamMessage {
    * @param closed whether the stream is closed, so that nothing can be appended any more
    * @param metadataRevision how many times the metadata was set
    */
+  @SuppressWarnings("AvoidCommonTypeNames")
   record Info(
       long version, long deletedTo, boolean closed, StreamMetadata metadata, long metadataRevision)
       implements ToGetInfo, ToChange {

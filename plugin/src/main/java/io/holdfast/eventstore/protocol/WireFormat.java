@@ -190,6 +190,7 @@ final class WireFormat {
    * @param sizes only in the answer to a query that asks for them
    * @param previewSettled {@code null} for false
    */
+  @SuppressWarnings("AvoidCommonTypeNames")
   record Info(
       long version,
       long deletedTo,

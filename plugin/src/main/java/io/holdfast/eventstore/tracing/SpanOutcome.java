@@ -30,18 +30,15 @@ enum SpanOutcome {
   }
 
   static SpanOutcome of(AppendOutcome outcome) {
-    if (outcome instanceof AppendOutcome.Appended) {
-      return APPENDED;
-    } else if (outcome instanceof AppendOutcome.AlreadyAppended) {
-      return ALREADY_APPENDED;
-    } else if (outcome instanceof AppendOutcome.Conflict) {
-      return CONFLICT;
-    } else if (outcome instanceof AppendOutcome.Rejected) {
-      return REJECTED;
-    } else if (outcome instanceof AppendOutcome.Overloaded) {
-      return OVERLOADED;
-    }
-    return outcome instanceof AppendOutcome.Unavailable ? UNAVAILABLE : UNKNOWN;
+    return switch (outcome) {
+      case AppendOutcome.Appended _ -> APPENDED;
+      case AppendOutcome.AlreadyAppended _ -> ALREADY_APPENDED;
+      case AppendOutcome.Conflict _ -> CONFLICT;
+      case AppendOutcome.Rejected _ -> REJECTED;
+      case AppendOutcome.Overloaded _ -> OVERLOADED;
+      case AppendOutcome.Unavailable _ -> UNAVAILABLE;
+      case AppendOutcome.Unknown _ -> UNKNOWN;
+    };
   }
 
   private static SpanOutcome of(Throwable failure) {

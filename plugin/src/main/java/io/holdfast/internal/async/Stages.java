@@ -97,7 +97,7 @@ public final class Stages {
       CompletableFuture<T> future, Duration delay, Runnable action, Executor executor) {
     if (!future.isDone()) {
       Future<?> timer = SharedThreads.schedule(delay, action, executor);
-      var unused = future.handle((value, failure) -> timer.cancel(false));
+      var _ = future.handle((value, failure) -> timer.cancel(false));
     }
     return future;
   }

@@ -257,7 +257,7 @@ final class CassandraConnection {
    */
   CompletionStage<Void> started() {
     if (!started.isDone()) {
-      var unused = tables();
+      var _ = tables();
     }
     return started;
   }
@@ -490,6 +490,7 @@ final class CassandraConnection {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private CompletionStage<Tables> start(CqlSession opened) {
     StoreStart attempt = new StoreStart(parts, opened, /* isShared= */ opened == shared);
     runningSetup = attempt;

@@ -82,7 +82,7 @@ public final class StoreShutdown {
 
   /** If the shutdown was coordinated, this has no effect. */
   private void closeAfterEnd() {
-    var unused = changes.close(); // nobody waits for the changes any more
+    var _ = changes.close(); // nobody waits for the changes any more
     var unusedClose = close.get();
   }
 

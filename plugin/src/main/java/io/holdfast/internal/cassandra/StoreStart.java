@@ -203,7 +203,7 @@ final class StoreStart {
   }
 
   private void stopAtEnd(Cancellable timer) {
-    var unused = ended.thenRun(timer::cancel);
+    var _ = ended.thenRun(timer::cancel);
   }
 
   /** The thing that {@link #run} waits for now, for messages. */

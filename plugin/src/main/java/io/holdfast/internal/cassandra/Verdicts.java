@@ -232,9 +232,14 @@ final class Verdicts {
       beginEra();
       foundEmpty = empty;
     }
-    String finding = "The streams of keyspace '%s' were all emptied, so this node forgets them";
+
     fitness.find(
-        Check.EMPTIED, Set.of(), Optional.of(Check.EMPTIED.explain(finding.formatted(keyspace))));
+        Check.EMPTIED,
+        Set.of(),
+        Optional.of(
+            Check.EMPTIED.explain(
+                "The streams of keyspace '%s' were all emptied, so this node forgets them"
+                    .formatted(keyspace))));
     fitness.find(Check.EMPTIED, Set.of(), Optional.empty());
     return forgotten.thenCompose(done -> remove(one -> one.kind() != Kind.DROPPED));
   }

@@ -136,25 +136,17 @@ final class MessageGate {
 
   private static Optional<org.apache.pekko.actor.typed.ActorRef<StreamReply.Unavailable>> callerOf(
       Object message) {
-    if (message instanceof StreamCommand.Append command) {
-      return Optional.of(command.replyTo().narrow());
-    } else if (message instanceof StreamCommand.AppendBatch command) {
-      return Optional.of(command.replyTo().narrow());
-    } else if (message instanceof StreamCommand.Prepare command) {
-      return Optional.of(command.replyTo().narrow());
-    } else if (message instanceof StreamCommand.EndTransaction command) {
-      return Optional.of(command.replyTo().narrow());
-    } else if (message instanceof StreamCommand.Change command) {
-      return Optional.of(command.replyTo().narrow());
-    } else if (message instanceof StreamCommand.Read command) {
-      return Optional.of(command.replyTo().narrow());
-    } else if (message instanceof StreamCommand.GetVersion command) {
-      return Optional.of(command.replyTo().narrow());
-    } else if (message instanceof StreamCommand.Exists command) {
-      return Optional.of(command.replyTo().narrow());
-    } else if (message instanceof StreamCommand.GetInfo command) {
-      return Optional.of(command.replyTo().narrow());
-    }
-    return Optional.empty();
+    return switch (message) {
+      case StreamCommand.Append command -> Optional.of(command.replyTo().narrow());
+      case StreamCommand.AppendBatch command -> Optional.of(command.replyTo().narrow());
+      case StreamCommand.Prepare command -> Optional.of(command.replyTo().narrow());
+      case StreamCommand.EndTransaction command -> Optional.of(command.replyTo().narrow());
+      case StreamCommand.Change command -> Optional.of(command.replyTo().narrow());
+      case StreamCommand.Read command -> Optional.of(command.replyTo().narrow());
+      case StreamCommand.GetVersion command -> Optional.of(command.replyTo().narrow());
+      case StreamCommand.Exists command -> Optional.of(command.replyTo().narrow());
+      case StreamCommand.GetInfo command -> Optional.of(command.replyTo().narrow());
+      default -> Optional.empty();
+    };
   }
 }

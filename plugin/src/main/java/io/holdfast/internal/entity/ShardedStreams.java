@@ -240,7 +240,7 @@ public final class ShardedStreams implements Streams {
       if (reply instanceof StreamReply.Prepared prepared && prepared.stream() != null) {
         ActorRef<StreamCommand> stream = prepared.stream();
         ActorRef<StreamReply.ToAppend> nobody = host.system().ignoreRef();
-        var unused =
+        var _ =
             decide(transaction, /* commit= */ false)
                 .thenApply(
                     committed -> new StreamCommand.EndTransaction(transaction, committed, nobody))

@@ -128,6 +128,7 @@ final class StreamAccess {
     systemEnd.await(system, this::end); // only registers the callback
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private boolean hasJoined() {
     MemberStatus status = cluster.selfMember().status();
     return status == MemberStatus.up()
@@ -254,7 +255,7 @@ final class StreamAccess {
 
   /** Runs the action when the actor system terminates, with the failure of {@link #untilEnd}. */
   void onSystemEnd(Consumer<Throwable> action) {
-    var unused =
+    var _ =
         untilEnd(new CompletableFuture<Void>())
             .whenComplete((never, failure) -> action.accept(failure));
   }

@@ -210,66 +210,60 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onMessage(Object message) {
-    if (message instanceof Attempt attempt) {
-      if (!attempt.stamp().earlier().isEmpty()) { // It follows attempts that got no reply.
-        keepEventsForRetries();
+    return switch (message) {
+      case Attempt attempt -> {
+        if (!attempt.stamp().earlier().isEmpty()) { // It follows attempts that got no reply.
+          keepEventsForRetries();
+        }
+        yield onCommand(attempt.command(), attempt);
       }
-      return onCommand(attempt.command(), attempt);
-    } else if (message instanceof OwnerAnswer answer) {
-      return journal.isEndedBy(answer)
-          ? enter(afterAnswer(answer))
-          : this; // Ignores stale answers.
-    } else if (message instanceof StreamCommand.EndTransaction decision) {
-      return onEndTransaction(decision);
-    } else if (message instanceof SizedQuery query) {
-      return onQuery(Query.of(query, storedEvents::sizes));
-    } else if (message instanceof StreamCommand.GetInfo ask) {
-      return onQuery(Query.of(ask));
-    } else if (message instanceof StreamCommand.GetVersion ask) {
-      return onQuery(Query.of(ask));
-    } else if (message instanceof StreamCommand.Exists ask) {
-      return onQuery(Query.of(ask));
-    } else if (message instanceof StreamCommand.Read read) {
-      return onQuery(Query.of(read, storedEvents::read));
-    } else if (message instanceof AdvisoryLock.Request request) {
-      lock().request(request);
-      return this;
-    } else if (message instanceof AdvisoryLock.Expired lease) {
-      lock().expire(lease);
-      return this;
-    } else if (message instanceof StoredRead read) {
-      return onRead(read);
-    } else if (message instanceof SearchEnded searched) {
-      return onSearchEnded(searched);
-    } else if (message instanceof StreamCommand.Stop) {
-      stopping = true; // Accepted commands are still written. The shard delivers no new ones.
-      // Without Cassandra, stop at once: each command would delay the shard's move by its timeout.
-      return phase instanceof Busy && environment.contact().isLost()
-          ? Behaviors.stopped()
-          : proceed();
-    } else if (message instanceof PreviousStopped) {
-      return enter(new Unloaded(/* isTaken= */ false));
-    } else if (message instanceof CheckContact) {
-      return enter(new Unloaded(/* isTaken= */ true));
-    }
-    return message instanceof RequestTimer.Fired ? onTimer() : onCommand(message, null);
+      case OwnerAnswer answer ->
+          journal.isEndedBy(answer) ? enter(afterAnswer(answer)) : this; // Ignores stale answers.
+      case StreamCommand.EndTransaction decision -> onEndTransaction(decision);
+      case SizedQuery query -> onQuery(Query.of(query, storedEvents::sizes));
+      case StreamCommand.GetInfo ask -> onQuery(Query.of(ask));
+      case StreamCommand.GetVersion ask -> onQuery(Query.of(ask));
+      case StreamCommand.Exists ask -> onQuery(Query.of(ask));
+      case StreamCommand.Read read -> onQuery(Query.of(read, storedEvents::read));
+      case AdvisoryLock.Request request -> {
+        lock().request(request);
+        yield this;
+      }
+      case AdvisoryLock.Expired lease -> {
+        lock().expire(lease);
+        yield this;
+      }
+      case StoredRead read -> onRead(read);
+      case SearchEnded searched -> onSearchEnded(searched);
+      case StreamCommand.Stop _ -> {
+        stopping = true; // Accepted commands are still written. The shard delivers no new ones.
+        // Without Cassandra, stop at once: each command would delay the shard's move by
+        // its timeout.
+        yield phase instanceof Busy && environment.contact().isLost()
+            ? Behaviors.stopped()
+            : proceed();
+      }
+      case PreviousStopped _ -> enter(new Unloaded(/* isTaken= */ false));
+      case CheckContact _ -> enter(new Unloaded(/* isTaken= */ true));
+      case RequestTimer.Fired _ -> onTimer();
+      default -> onCommand(message, null);
+    };
   }
 
   private Behavior<Object> onCommand(Object message, @Nullable Attempt attempt) {
     Stamp stamp = attempt == null ? null : attempt.stamp();
-    if (message instanceof StreamCommand.Append append) {
-      return enqueue(PendingAppend.of(append, stamp));
-    } else if (message instanceof StreamCommand.AppendBatch batch) {
-      return enqueue(PendingAppend.of(batch, stamp));
-    } else if (message instanceof StreamCommand.Prepare prepare) {
-      var reservedTo = attempt == null ? null : attempt.reservedTo();
-      Participant participant =
-          new Participant(prepare, getContext().getSelf().narrow(), reservedTo);
-      return enqueue(PendingAppend.of(prepare, stamp, participant));
-    } else if (message instanceof StreamCommand.Change change) {
-      return enqueue(new PendingChange(change, stamp));
-    }
-    return Behaviors.unhandled();
+    return switch (message) {
+      case StreamCommand.Append append -> enqueue(PendingAppend.of(append, stamp));
+      case StreamCommand.AppendBatch batch -> enqueue(PendingAppend.of(batch, stamp));
+      case StreamCommand.Prepare prepare -> {
+        var reservedTo = attempt == null ? null : attempt.reservedTo();
+        Participant participant =
+            new Participant(prepare, getContext().getSelf().narrow(), reservedTo);
+        yield enqueue(PendingAppend.of(prepare, stamp, participant));
+      }
+      case StreamCommand.Change change -> enqueue(new PendingChange(change, stamp));
+      default -> Behaviors.unhandled();
+    };
   }
 
   private AdvisoryLock lock() {
@@ -278,7 +272,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
           new AdvisoryLock(
               () -> acknowledged,
               lease -> {
-                var unused =
+                var _ =
                     getContext().scheduleOnce(AdvisoryLock.LEASE, getContext().getSelf(), lease);
               });
     }

@@ -344,7 +344,7 @@ final class StreamRequests {
   private Optional<String> makeRoom(String streamId, Duration timeout) {
     Optional<String> streamToResolve = unresolved.streamToResolve(streamId);
     if (streamToResolve.isPresent() && resolutionSlots.tryAcquire()) {
-      var unused =
+      var _ =
           resolveUnknownWrites(streamToResolve.get(), timeout)
               .whenComplete((reply, failure) -> resolutionSlots.release());
     }

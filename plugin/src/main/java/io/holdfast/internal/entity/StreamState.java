@@ -323,15 +323,15 @@ public final class StreamState {
   }
 
   public Effect effectOf(StreamChange change) {
-    if (change instanceof StreamChange.Truncate truncate) {
-      return new Effect(Math.min(truncate.beforeVersion() - 1, version), Optional.empty());
-    } else if (change instanceof StreamChange.Delete) {
-      return new Effect(version, Optional.empty());
-    } else if (change instanceof StreamChange.SetMetadata set) {
-      // Events that the old metadata did not keep must not reappear with the new metadata.
-      return new Effect(firstKept() - 1, Optional.of(properties.with(set.metadata())));
-    }
-    return new Effect(deletedTo, Optional.of(properties.close())); // StreamChange.Close
+    return switch (change) {
+      case StreamChange.Truncate truncate ->
+          new Effect(Math.min(truncate.beforeVersion() - 1, version), Optional.empty());
+      case StreamChange.Delete _ -> new Effect(version, Optional.empty());
+      case StreamChange.SetMetadata set ->
+          // Events that the old metadata did not keep must not reappear with the new metadata.
+          new Effect(firstKept() - 1, Optional.of(properties.with(set.metadata())));
+      case StreamChange.Close _ -> new Effect(deletedTo, Optional.of(properties.close()));
+    };
   }
 
   /** Applies an effect that has been stored. */

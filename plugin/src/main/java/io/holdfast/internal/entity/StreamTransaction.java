@@ -231,7 +231,7 @@ final class StreamTransaction {
             .decide(id, /* commit= */ false)
             .handle((committed, failure) -> {
               if (failure == null) {
-                var unused = tellAll(/* committed= */ false);
+                var _ = tellAll(/* committed= */ false);
               }
               return null;
             });

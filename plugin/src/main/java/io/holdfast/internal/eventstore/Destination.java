@@ -68,7 +68,7 @@ public final class Destination {
     List<Reached> found = new ArrayList<>();
     SEARCH.set(found);
     try {
-      var unused = call.get();
+      var _ = call.get();
       return found;
     } catch (
         Throwable refused) { // A wrapper need not support a call that its application never makes.

@@ -35,32 +35,31 @@ public final class Refusals {
   private Refusals() {}
 
   static EventStoreException of(String streamId, StreamReply reply) {
-    if (reply instanceof StreamReply.Conflict conflict) {
-      return new ConcurrencyException(
-          streamId, conflict.expectedVersion(), conflict.actualVersion(), conflict.reason());
-    } else if (reply instanceof StreamReply.Closed) {
-      return new StreamClosedException(streamId);
-    } else if (reply instanceof StreamReply.Rejected rejected) {
-      return new RejectedException(
-          streamId, "stream '%s': %s".formatted(streamId, rejected.reason()));
-    } else if (reply instanceof StreamReply.Overloaded overloaded) {
-      // Concatenates instead of formatting, because refusing under overload must be cheap.
-      return new OverloadedException(
-          streamId, "stream '" + streamId + "' is overloaded: " + overloaded.reason());
-    } else if (reply instanceof StreamReply.Unavailable unavailable) {
-      return damageIn(streamId, unavailable.reason())
-          .orElseGet(() ->
-              new UnavailableException(
-                  streamId,
-                  "stream '%s' is unavailable: %s".formatted(streamId, unavailable.reason())));
-    } else if (reply instanceof StreamReply.Unknown unknown) {
-      return new UnknownOutcomeException(
-          streamId,
-          "the request to stream '%s' has an unknown outcome: %s"
-              .formatted(streamId, unknown.reason()),
-          damageIn(streamId, unknown.reason()).orElse(null));
-    }
-    throw new IllegalStateException("unexpected answer " + reply);
+    return switch (reply) {
+      case StreamReply.Conflict conflict ->
+          new ConcurrencyException(
+              streamId, conflict.expectedVersion(), conflict.actualVersion(), conflict.reason());
+      case StreamReply.Closed _ -> new StreamClosedException(streamId);
+      case StreamReply.Rejected rejected ->
+          new RejectedException(streamId, "stream '%s': %s".formatted(streamId, rejected.reason()));
+      case StreamReply.Overloaded overloaded ->
+          // Concatenates instead of formatting, because refusing under overload must be cheap.
+          new OverloadedException(
+              streamId, "stream '" + streamId + "' is overloaded: " + overloaded.reason());
+      case StreamReply.Unavailable unavailable ->
+          damageIn(streamId, unavailable.reason())
+              .orElseGet(() ->
+                  new UnavailableException(
+                      streamId,
+                      "stream '%s' is unavailable: %s".formatted(streamId, unavailable.reason())));
+      case StreamReply.Unknown unknown ->
+          new UnknownOutcomeException(
+              streamId,
+              "the request to stream '%s' has an unknown outcome: %s"
+                  .formatted(streamId, unknown.reason()),
+              damageIn(streamId, unknown.reason()).orElse(null));
+      default -> throw new IllegalStateException("unexpected answer " + reply);
+    };
   }
 
   private static Optional<UnavailableException> damageIn(String streamId, String reason) {

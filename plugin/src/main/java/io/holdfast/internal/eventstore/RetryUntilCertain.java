@@ -116,7 +116,7 @@ final class RetryUntilCertain<R extends StreamReply> {
           call.end(); // No further attempt or commit may start.
           result.complete(new Answer<>(late, call));
         });
-    var unused = maySend.thenRun(() -> send(/* attempt= */ 1));
+    var _ = maySend.thenRun(() -> send(/* attempt= */ 1));
   }
 
   private void send(int attempt) {

@@ -63,7 +63,7 @@ record SeveralAppends(StreamAppends appends) {
   private EventStoreException withStreamId(AppendToStreams input, EventStoreException reason) {
     if (reason instanceof RejectedException) {
       try {
-        var unused = encodeParts(input);
+        var _ = encodeParts(input);
       } catch (EventStoreException known) {
         return known;
       }

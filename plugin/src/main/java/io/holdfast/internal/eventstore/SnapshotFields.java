@@ -108,7 +108,7 @@ final class SnapshotFields {
 
   private static List<List<Field>> fieldsOfClassesIn(Object state) {
     Map<Class<?>, List<Field>> met = new LinkedHashMap<>();
-    var unused =
+    var _ =
         ObjectFields.reachable(
             state, type -> met.computeIfAbsent(type, SnapshotFields::expectedFields));
     return met.values().stream().filter(fields -> !fields.isEmpty()).toList();

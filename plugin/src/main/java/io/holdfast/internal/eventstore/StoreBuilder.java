@@ -178,7 +178,7 @@ public final class StoreBuilder implements EventStoreBuilder {
   /** A clock that tells no time, such as a mock, would fail each stream when it is used. */
   private static void check(InstantSource clock) {
     try {
-      long unused = clock.millis();
+      var _ = clock.millis();
     } catch (RuntimeException e) {
       throw new IllegalArgumentException(
           "clock %s: has no time in milliseconds since 1970: %s".formatted(clock, e.getMessage()),

@@ -180,16 +180,13 @@ record StreamAppends(
   }
 
   private static OperationOutcome measured(AppendOutcome outcome) {
-    if (outcome instanceof AppendOutcome.Stored) {
-      return OperationOutcome.SUCCESS;
-    } else if (outcome instanceof AppendOutcome.Rejected) {
-      return OperationOutcome.REJECTED;
-    } else if (outcome instanceof AppendOutcome.Conflict) {
-      return OperationOutcome.CONFLICT;
-    }
-    return outcome instanceof AppendOutcome.Unknown
-        ? OperationOutcome.UNKNOWN
-        : OperationOutcome.UNAVAILABLE;
+    return switch (outcome) {
+      case AppendOutcome.Stored _ -> OperationOutcome.SUCCESS;
+      case AppendOutcome.Rejected _ -> OperationOutcome.REJECTED;
+      case AppendOutcome.Conflict _ -> OperationOutcome.CONFLICT;
+      case AppendOutcome.Unknown _ -> OperationOutcome.UNKNOWN;
+      case AppendOutcome.Overloaded _, AppendOutcome.Unavailable _ -> OperationOutcome.UNAVAILABLE;
+    };
   }
 
   /** Checks and serializes events. {@code reject} throws only if its check finds a problem. */

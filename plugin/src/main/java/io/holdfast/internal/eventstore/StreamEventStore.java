@@ -219,6 +219,7 @@ final class StreamEventStore implements EventStore {
 
   /** Views of one store are equal, whatever their timeouts, so they share their subscriptions. */
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public boolean equals(@Nullable Object other) {
     return other instanceof StreamEventStore view && view.streams == streams;
   }

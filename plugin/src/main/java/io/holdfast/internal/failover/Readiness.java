@@ -89,7 +89,7 @@ public final class Readiness {
         (region, shard) -> {
           String probeId = probeIds.getOrDefault(shard, shard);
           // The answer is not needed, but another node would warn about ignoreRef as the sender.
-          var unused = readiness.ask(region, new ShardingEnvelope<>(probeId, new Identify(0)));
+          var _ = readiness.ask(region, new ShardingEnvelope<>(probeId, new Identify(0)));
         };
     var usual = ClusterSharding.get(system).defaultShardAllocationStrategy(sharding);
     Duration interval = Duration.ofNanos(sharding.tuningParameters().rebalanceInterval().toNanos());

@@ -179,7 +179,7 @@ public final class Agreement {
 
   private void askUntilDecided(Store found, Map<String, Integer> misses) {
     stage = Stage.CANDIDATE;
-    var unused =
+    var _ =
         completedFuture(found)
             .thenCompose(same -> ask(found, misses))
             .exceptionally(failure -> Verdict.RETRY)

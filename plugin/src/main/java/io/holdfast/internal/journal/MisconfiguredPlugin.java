@@ -29,18 +29,17 @@ public final class MisconfiguredPlugin {
 
   /** Answers a request to a journal or a snapshot store. Ignores all other messages. */
   public void answer(Object request, ActorRef sender, ActorRef self) {
-    if (request instanceof OwnerRequest owner) {
-      owner
-          .replyTo()
-          .tell(
-              new OwnerAnswer.Failed(owner.correlation(), StorageException.withoutEffect(failure)),
-              self);
-    } else if (request instanceof StateWrite write) {
-      write.result().completeExceptionally(failure);
-    } else if (request instanceof PartsRequest parts) {
-      parts.result().completeExceptionally(failure);
-    } else {
-      FailureReplies.answer(request, failure, sender, self);
+    switch (request) {
+      case OwnerRequest owner ->
+          owner
+              .replyTo()
+              .tell(
+                  new OwnerAnswer.Failed(
+                      owner.correlation(), StorageException.withoutEffect(failure)),
+                  self);
+      case StateWrite write -> write.result().completeExceptionally(failure);
+      case PartsRequest parts -> parts.result().completeExceptionally(failure);
+      default -> FailureReplies.answer(request, failure, sender, self);
     }
   }
 }

@@ -73,25 +73,24 @@ public final class OwnerRequests {
 
   private CompletionStage<OwnerAnswer> dispatch(OwnerRequest request) {
     String persistenceId = request.persistenceId();
-    if (request instanceof OwnerRequest.Append append) {
-      return append(append);
-    } else if (request instanceof OwnerRequest.TakePart part) { // Fails on an old schema version.
-      return storage.allowTransactions().thenCompose(allowed -> takePart(part));
-    } else if (request instanceof OwnerRequest.Confirm) { // Fails if the stream was taken over.
-      return current
-          .use(writer -> writer.confirm(persistenceId))
-          .thenApply(done -> new OwnerAnswer.Confirmed(request.correlation()));
-    } else if (request instanceof OwnerRequest.ReadState readState) {
-      return readState(readState);
-    } else if (request instanceof OwnerRequest.Change change) {
-      return Stopwatch.start(measurements, TimedOperation.DELETION)
-          .stopAfter(current.change(owner -> apply(change, owner)))
-          .thenApply(stream -> stateOf(request, stream));
-    }
-    // Only OwnerRequest.Recover is left, which makes this node the owner.
-    return Stopwatch.start(measurements, TimedOperation.RECOVERY)
-        .stopAfter(current.use(writer -> writer.recover(persistenceId)))
-        .thenCompose(stream -> owned(request, stream));
+    return switch (request) {
+      case OwnerRequest.Append append -> append(append);
+      case OwnerRequest.TakePart part -> // Fails on an old schema version.
+          storage.allowTransactions().thenCompose(allowed -> takePart(part));
+      case OwnerRequest.Confirm _ -> // Fails if the stream was taken over.
+          current
+              .use(writer -> writer.confirm(persistenceId))
+              .thenApply(done -> new OwnerAnswer.Confirmed(request.correlation()));
+      case OwnerRequest.ReadState readState -> readState(readState);
+      case OwnerRequest.Change change ->
+          Stopwatch.start(measurements, TimedOperation.DELETION)
+              .stopAfter(current.change(owner -> apply(change, owner)))
+              .thenApply(stream -> stateOf(request, stream));
+      case OwnerRequest.Recover _ -> // Makes this node the owner.
+          Stopwatch.start(measurements, TimedOperation.RECOVERY)
+              .stopAfter(current.use(writer -> writer.recover(persistenceId)))
+              .thenCompose(stream -> owned(request, stream));
+    };
   }
 
   private CompletionStage<OwnerAnswer> owned(OwnerRequest request, RecoveredStream stream) {

@@ -40,7 +40,7 @@ public final class ObjectFields {
           if (type.isRecord()) {
             List<String> order =
                 Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName).toList();
-            fields.sort(Comparator.comparing(field -> order.indexOf(field.getName())));
+            fields.sort(Comparator.comparingInt(field -> order.indexOf(field.getName())));
           }
           return fields.stream().allMatch(Field::trySetAccessible)
               ? List.copyOf(fields)
@@ -50,6 +50,7 @@ public final class ObjectFields {
 
   private ObjectFields() {}
 
+  @SuppressWarnings("ReferenceEquality")
   public static boolean isJdk(Class<?> type) {
     ClassLoader loader = type.getClassLoader();
     return loader == null || loader == ClassLoader.getPlatformClassLoader();
@@ -96,16 +97,13 @@ public final class ObjectFields {
 
   /** The elements of a collection, an array of objects or a reference; otherwise {@code null}. */
   public static @Nullable Collection<?> elements(Object value) {
-    if (value instanceof Collection<?> collection) {
-      return collection;
-    } else if (value instanceof Object[] array) {
-      return Arrays.asList(array);
-    } else if (value instanceof Optional<?> optional) {
-      return optional.stream().toList();
-    }
-    return value instanceof AtomicReference<?> reference
-        ? Collections.singletonList(reference.get())
-        : null;
+    return switch (value) {
+      case Collection<?> collection -> collection;
+      case Object[] array -> Arrays.asList(array);
+      case Optional<?> optional -> optional.stream().toList();
+      case AtomicReference<?> reference -> Collections.singletonList(reference.get());
+      default -> null;
+    };
   }
 
   /** An object and all that it contains, each once, without the objects of the JDK. */

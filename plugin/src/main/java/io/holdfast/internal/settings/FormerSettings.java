@@ -43,7 +43,7 @@ public final class FormerSettings {
           "removed, because the fence is always on. First stop all nodes that run without it");
     }
     for (String part : NAMES.root().keySet()) {
-      var unused = advanced(store, part); // for its warnings
+      var _ = advanced(store, part); // for its warnings
     }
   }
 

@@ -42,7 +42,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
   private record ParkedKey(String streamId, long version, UUID generation) {
     static final Comparator<ParkedKey> ORDER =
         Comparator.comparing(ParkedKey::streamId)
-            .thenComparing(ParkedKey::version)
+            .thenComparingLong(ParkedKey::version)
             .thenComparing(ParkedKey::generation);
 
     static ParkedKey of(ParkedEvent event) {

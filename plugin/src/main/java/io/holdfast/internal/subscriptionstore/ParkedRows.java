@@ -182,10 +182,10 @@ public record ParkedRows(
     return latest.values().stream()
         .map(row -> withInstance(row, instanceOf(row.streamId(), definition.instances())))
         .sorted(
-            Comparator.comparing(ParkedEvent::instance)
+            Comparator.comparingInt(ParkedEvent::instance)
                 .thenComparing(ParkedEvent::streamId)
-                .thenComparing(ParkedEvent::version)
-                .thenComparing(event -> event.part().orElse(-1)))
+                .thenComparingLong(ParkedEvent::version)
+                .thenComparingInt(event -> event.part().orElse(-1)))
         .toList();
   }
 

@@ -214,6 +214,7 @@ final class WriterRegistration {
   }
 
   /** Replaces a deleted entry, because readers find the log only through an entry. */
+  @SuppressWarnings("ReferenceEquality")
   private CompletionStage<Long> registerAgain(CompletableFuture<Long> former) {
     synchronized (this) {
       if (registration == former) {

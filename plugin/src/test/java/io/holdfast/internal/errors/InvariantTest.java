@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class InvariantTest {
   /** Swallows a failed assertion, as a retried operation would. */
   public static void main(String[] arguments) {
-    var unused =
+    var _ =
         CompletableFuture.runAsync(
             () -> {
               assert arguments.length > 0

@@ -131,7 +131,7 @@ final class ModelFeedReader {
     this.revoker = storage.new View(bounds.writers() + 1, new ArrayList<>());
     this.view =
         storage.new View(bounds.writers() + 1, new ArrayList<>()) {
-          /** The reader waits, and settles the row again in a later step. */
+          // The reader waits, and settles the row again in a later step.
           @Override
           public CompletionStage<Void> revoke(UUID owner, Map<String, Long> streams) {
             if (fault == Fault.EARLY_ENTRY_PASSED) {

@@ -1960,28 +1960,28 @@ final class ModelStorage {
     }
 
     private Map<UUID, Long> dependencies(LogRow row) {
-      if (fault == Fault.NO_DEPENDENCIES) {
-        return Map.of();
-      } else if (fault == Fault.NO_DEPENDENCY_ON_ADOPTER) {
-        return planted.computeIfAbsent(
-            row.position(),
-            position -> {
-              Map<UUID, Long> after = new HashMap<>(row.after());
-              adoptions
-                  .values()
-                  .forEach(place -> after.remove(place.writer(), place.position() + 1));
-              return after;
-            });
-      } else if (fault == Fault.NO_DEPENDENCY_ON_PROVER) {
-        return planted.computeIfAbsent(
-            row.position(),
-            position -> {
-              Map<UUID, Long> owners = Map.copyOf(previousOwners);
-              previousOwners.clear();
-              return owners;
-            });
-      }
-      return row.after();
+      return switch (fault) {
+        case NO_DEPENDENCIES -> Map.of();
+        case NO_DEPENDENCY_ON_ADOPTER ->
+            planted.computeIfAbsent(
+                row.position(),
+                position -> {
+                  Map<UUID, Long> after = new HashMap<>(row.after());
+                  adoptions
+                      .values()
+                      .forEach(place -> after.remove(place.writer(), place.position() + 1));
+                  return after;
+                });
+        case NO_DEPENDENCY_ON_PROVER ->
+            planted.computeIfAbsent(
+                row.position(),
+                position -> {
+                  Map<UUID, Long> owners = Map.copyOf(previousOwners);
+                  previousOwners.clear();
+                  return owners;
+                });
+        default -> row.after();
+      };
     }
 
     private List<LogEntry> adopted(List<LogEntry> batches) {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Where the objects of one class keep what can change, for the {@link UndoLog}. It gives offsets in
  * memory, because reflection is too slow to gain anything over repeating the steps.
  */
+@SuppressWarnings("removal") // Unsafe
 final class ObjectLayout {
   private static final long FIRST_ELEMENT = UNSAFE.arrayBaseOffset(Object[].class);
   private static final long ELEMENT_BYTES = UNSAFE.arrayIndexScale(Object[].class);

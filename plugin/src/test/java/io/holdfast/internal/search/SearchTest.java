@@ -33,7 +33,7 @@ class SearchTest {
     /** Only the callback knows the count. */
     private void awaitAnswer(AtomicInteger count) {
       request = new CompletableFuture<>();
-      var unused =
+      var _ =
           request.thenRun(() -> {
             answered = count.incrementAndGet();
             awaitAnswer(count);

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Fields and array elements, each with a saved value. A search compares some thousand of them after
  * each step, so they stand in flat arrays.
  */
+@SuppressWarnings("removal") // Unsafe
 abstract sealed class Slots {
   private static final int FIRST_CAPACITY = 1024;
 
@@ -81,6 +82,7 @@ abstract sealed class Slots {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     int nextChanged(int from) {
       Object[] owners = this.owners;
       int[] offsets = this.offsets;

@@ -16,7 +16,7 @@ public final class ManualLoop implements EventLoop {
 
   private final Queue<Runnable> actions = new ArrayDeque<>();
   private final PriorityQueue<Alarm> alarms =
-      new PriorityQueue<>(Comparator.comparing(Alarm::at).thenComparing(Alarm::number));
+      new PriorityQueue<>(Comparator.comparing(Alarm::at).thenComparingLong(Alarm::number));
   private Instant now = Instant.EPOCH;
   private Duration lateness = Duration.ZERO;
   private long number;

@@ -293,7 +293,7 @@ class WriterLogTest {
   }
 
   private void sendAMarker() {
-    var unused = append("a", completedFuture(null));
+    var _ = append("a", completedFuture(null));
     answer();
     pauses.remove().complete(null);
   }

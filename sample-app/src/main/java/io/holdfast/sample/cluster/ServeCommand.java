@@ -60,7 +60,7 @@ public final class ServeCommand implements Callable<Integer> {
         LocalCluster cluster = LocalCluster.start(settings(cassandra))) {
       Thread atTheEnd = new Thread(() -> stop(cluster), "stop-nodes");
       Runtime.getRuntime().addShutdownHook(atTheEnd);
-      CompletableFuture<Void> unused =
+      CompletableFuture<Void> _ =
           cassandra
               .onDeath()
               .thenAcceptAsync(how -> {

@@ -18,12 +18,14 @@ public record Console(PrintStream out, int columns) {
     return new Console(System.out, Math.max(0, Integer.getInteger(COLUMNS_PROPERTY, 0)));
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // This module lacks the annotation.
   public void line(String format, @Nullable Object... arguments) {
     out.println(String.format(Locale.ROOT, format, arguments));
     out.flush();
   }
 
   /** Prints without ending the line, to announce a step before its result. */
+  @SuppressWarnings("AnnotateFormatMethod") // This module lacks the annotation.
   public void begin(String format, @Nullable Object... arguments) {
     out.print(String.format(Locale.ROOT, format, arguments));
     out.flush();

@@ -251,17 +251,17 @@ final class OrderRoutes extends Responder {
   }
 
   private static Problem problem(Throwable failure) {
-    if (failure instanceof OrderRefusedException refused) {
-      return Problem.rejected(422, "order-refused", String.valueOf(refused.getMessage()));
-    } else if (failure instanceof ClassCastException) {
-      return Problem.rejected(422, "no-order", "the stream has an event that no order has");
-    } else if (failure instanceof UnreadableEventException event) {
-      return unreadable(event);
-    } else if (failure instanceof RejectedException
-        && failure.getCause() instanceof SerializationException unreadable) {
-      return Failures.unreadable(unreadable);
-    }
-    return Failures.problem(failure);
+    return switch (failure) {
+      case OrderRefusedException refused ->
+          Problem.rejected(422, "order-refused", String.valueOf(refused.getMessage()));
+      case ClassCastException _ ->
+          Problem.rejected(422, "no-order", "the stream has an event that no order has");
+      case UnreadableEventException event -> unreadable(event);
+      case RejectedException _
+          when failure.getCause() instanceof SerializationException unreadable ->
+          Failures.unreadable(unreadable);
+      default -> Failures.problem(failure);
+    };
   }
 
   /** Names the event and its field. The serializer's message is about this program's classes. */

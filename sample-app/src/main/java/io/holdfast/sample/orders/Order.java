@@ -45,22 +45,23 @@ public final class Order implements StreamDecider<OrderCommand, OrderState, Orde
 
   @Override
   public List<OrderEvent> decide(OrderCommand command, OrderState order) {
-    if (command instanceof Place place) {
-      return place(place, order);
-    } else if (command instanceof Pay pay) {
-      require(order, Status.PLACED, "be paid");
-      return List.of(new OrderPaid(order.total(), CURRENCY, pay.method(), pay.reference()));
-    } else if (command instanceof Pick pick) {
-      return pick(pick, order);
-    } else if (command instanceof Ship ship) {
-      require(order, Status.PAID, "be shipped");
-      check(order.isPicked(), "not all items are picked yet");
-      check(
-          ship.grams() >= 1 && ship.grams() <= MAX_GRAMS,
-          "a parcel of %s grams; it must have 1 to %s".formatted(ship.grams(), MAX_GRAMS));
-      return List.of(new OrderShipped(ship.parcel(), ship.carrier(), ship.grams()));
-    }
-    return giveBack((Return) command, order);
+    return switch (command) {
+      case Place place -> place(place, order);
+      case Pay pay -> {
+        require(order, Status.PLACED, "be paid");
+        yield List.of(new OrderPaid(order.total(), CURRENCY, pay.method(), pay.reference()));
+      }
+      case Pick pick -> pick(pick, order);
+      case Ship ship -> {
+        require(order, Status.PAID, "be shipped");
+        check(order.isPicked(), "not all items are picked yet");
+        check(
+            ship.grams() >= 1 && ship.grams() <= MAX_GRAMS,
+            "a parcel of %s grams; it must have 1 to %s".formatted(ship.grams(), MAX_GRAMS));
+        yield List.of(new OrderShipped(ship.parcel(), ship.carrier(), ship.grams()));
+      }
+      case Return back -> giveBack(back, order);
+    };
   }
 
   private static List<OrderEvent> place(Place place, OrderState order) {
@@ -113,22 +114,26 @@ public final class Order implements StreamDecider<OrderCommand, OrderState, Orde
 
   @Override
   public OrderState evolve(OrderState order, OrderEvent event) {
-    if (event instanceof OrderPlaced placed) {
-      List<Line> lines = placed.items().stream().map(Line::of).toList();
-      return new OrderState(
-          Status.PLACED, placed.customer(), lines, placed.total(), placed.currency(), 0, List.of());
-    } else if (event instanceof OrderPaid) {
-      return order.with(Status.PAID);
-    } else if (event instanceof ItemPicked picked) {
-      return order.withLine(picked.sku(), line -> line.withPicked(picked.quantity()));
-    } else if (event instanceof OrderShipped shipped) {
-      return order.with(Status.SHIPPED).withParcel(shipped.parcel());
-    } else if (event instanceof OrderDelivered) {
-      return order.with(Status.DELIVERED);
-    } else if (event instanceof OrderCancelled cancelled) {
-      return order.with(Status.CANCELLED).withRefund(cancelled.refund());
-    }
-    return returned(order, (ItemReturned) event);
+    return switch (event) {
+      case OrderPlaced placed -> {
+        List<Line> lines = placed.items().stream().map(Line::of).toList();
+        yield new OrderState(
+            Status.PLACED,
+            placed.customer(),
+            lines,
+            placed.total(),
+            placed.currency(),
+            0,
+            List.of());
+      }
+      case OrderPaid _ -> order.with(Status.PAID);
+      case ItemPicked picked ->
+          order.withLine(picked.sku(), line -> line.withPicked(picked.quantity()));
+      case OrderShipped shipped -> order.with(Status.SHIPPED).withParcel(shipped.parcel());
+      case OrderDelivered _ -> order.with(Status.DELIVERED);
+      case OrderCancelled cancelled -> order.with(Status.CANCELLED).withRefund(cancelled.refund());
+      case ItemReturned item -> returned(order, item);
+    };
   }
 
   private static OrderState returned(OrderState order, ItemReturned back) {

@@ -165,7 +165,7 @@ final class KafkaRuns {
 
   private void send(Producer<String, byte[]> producer, int first, int count) {
     for (ConsumerRecord<String, byte[]> record : records.subList(first, first + count)) {
-      var unused =
+      var _ =
           producer.send(
               new ProducerRecord<>(TOPIC, null, record.key(), record.value(), record.headers()));
     }

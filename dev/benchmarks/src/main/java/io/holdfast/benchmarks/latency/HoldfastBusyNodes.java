@@ -97,15 +97,12 @@ final class HoldfastBusyNodes implements BusyNodes {
   @Override
   public Cause causeOf(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof ConcurrencyException) {
-      return Cause.CONFLICT;
-    } else if (cause instanceof OverloadedException) {
-      return Cause.OVERLOADED;
-    } else if (cause instanceof UnavailableException) {
-      return Cause.UNAVAILABLE;
-    } else if (cause instanceof UnknownOutcomeException) {
-      return Cause.UNKNOWN;
-    }
-    return BusyNodes.super.causeOf(failure);
+    return switch (cause) {
+      case ConcurrencyException _ -> Cause.CONFLICT;
+      case OverloadedException _ -> Cause.OVERLOADED;
+      case UnavailableException _ -> Cause.UNAVAILABLE;
+      case UnknownOutcomeException _ -> Cause.UNKNOWN;
+      case null, default -> BusyNodes.super.causeOf(failure);
+    };
   }
 }

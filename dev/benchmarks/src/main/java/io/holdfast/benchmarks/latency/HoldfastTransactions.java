@@ -103,8 +103,13 @@ final class HoldfastTransactions implements WarmWorker.Calls {
   }
 
   private long aborts() {
-    String select = "SELECT committed FROM %s.transactions WHERE committed = false ALLOW FILTERING";
-    return session.execute(select.formatted(keyspace.name())).all().size();
+
+    return session
+        .execute(
+            "SELECT committed FROM %s.transactions WHERE committed = false ALLOW FILTERING"
+                .formatted(keyspace.name()))
+        .all()
+        .size();
   }
 
   private CompletionStage<?> request(LatencyCase load, int client) {

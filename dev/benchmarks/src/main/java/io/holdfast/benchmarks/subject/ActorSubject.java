@@ -71,16 +71,14 @@ final class ActorSubject implements Subject {
 
   @Override
   public Figures measure(Load load, Duration window) throws Exception {
-    if (load instanceof Load.Append append) {
-      return Figures.of(system.measure(append, window), append.events());
-    } else if (load instanceof Load.Recover recover) {
-      return Figures.of("actors/s", system.measure(load, window), recover.stored().events());
-    } else if (load instanceof Load.Read read) {
-      return read(read, window);
-    } else if (load instanceof Load.Occupy occupy) {
-      return occupy(occupy.streams());
-    }
-    throw Subject.cannot(this, load);
+    return switch (load) {
+      case Load.Append append -> Figures.of(system.measure(append, window), append.events());
+      case Load.Recover recover ->
+          Figures.of("actors/s", system.measure(load, window), recover.stored().events());
+      case Load.Read read -> read(read, window);
+      case Load.Occupy occupy -> occupy(occupy.streams());
+      default -> throw Subject.cannot(this, load);
+    };
   }
 
   private Figures read(Load.Read read, Duration window) throws Exception {

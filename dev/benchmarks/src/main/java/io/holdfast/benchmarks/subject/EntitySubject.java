@@ -97,34 +97,35 @@ public final class EntitySubject implements Subject {
 
   @Override
   public Figures measure(Load load, Duration window) throws Exception {
-    if (load instanceof Load.Append append) {
-      return appends.measure(append, system.recorder(window));
-    } else if (load instanceof Load.AppendToLimited limited) {
-      Load.StoredStreams stored = limited.stored();
-      return Figures.of(
-          ClosedLoop.measure(
-              limited.inFlight(),
+    return switch (load) {
+      case Load.Append append -> appends.measure(append, system.recorder(window));
+      case Load.AppendToLimited limited -> {
+        Load.StoredStreams stored = limited.stored();
+        yield Figures.of(
+            ClosedLoop.measure(
+                limited.inFlight(),
+                system.recorder(window),
+                place ->
+                    append(
+                        aggregates,
+                        stored.id(place % stored.streams()),
+                        Appends.ANY_VERSION,
+                        StreamEvent.written(1))),
+            1);
+      }
+      case Load.Decide decide ->
+          Requests.measureFirst(
+              decide.stored(),
               system.recorder(window),
-              place ->
-                  append(
-                      aggregates,
-                      stored.id(place % stored.streams()),
-                      Appends.ANY_VERSION,
-                      StreamEvent.written(1))),
-          1);
-    } else if (load instanceof Load.Decide decide) {
-      return Requests.measureFirst(
-          decide.stored(),
-          system.recorder(window),
-          id -> aggregates.tell(new ShardingEnvelope<>(id, VersionedEntity.Stop.INSTANCE)),
-          stream -> handle(decide.stored(), stream, 0));
-    } else if (load instanceof Load.Handle handle && handle.place() == Load.Place.ANY) {
-      return Requests.measure(
-          handle.stored().numbers(),
-          system.recorder(window),
-          stream -> handle(handle.stored(), stream, 1));
-    }
-    throw Subject.cannot(this, load);
+              id -> aggregates.tell(new ShardingEnvelope<>(id, VersionedEntity.Stop.INSTANCE)),
+              stream -> handle(decide.stored(), stream, 0));
+      case Load.Handle handle when handle.place() == Load.Place.ANY ->
+          Requests.measure(
+              handle.stored().numbers(),
+              system.recorder(window),
+              stream -> handle(handle.stored(), stream, 1));
+      default -> throw Subject.cannot(this, load);
+    };
   }
 
   /** Waits until an entity has added this number of events. */

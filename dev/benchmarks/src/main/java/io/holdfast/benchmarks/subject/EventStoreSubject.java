@@ -110,49 +110,52 @@ public final class EventStoreSubject implements Subject, Appends.Streams {
 
   @Override
   public Figures measure(Load load, Duration window) throws Exception {
-    if (load instanceof Load.Append append) {
-      return appends.measure(append, cluster.recorder(window));
-    } else if (load instanceof Load.AppendToTwo pairs) {
-      return Appends.measure(pairs, cluster.recorder(window), this::appendToBoth);
-    } else if (load instanceof Load.AppendToLimited limited) {
-      Load.StoredStreams stored = limited.stored();
-      return Figures.of(
-          stored.inTurn(
-              limited.inFlight(), cluster.recorder(window), stream -> append(stored.id(stream), 1)),
-          1);
-    } else if (load instanceof Load.CreateAndDelete streams) {
-      return Figures.of(
-          ClosedLoop.measure(
-              streams.inFlight(),
+    return switch (load) {
+      case Load.Append append -> appends.measure(append, cluster.recorder(window));
+      case Load.AppendToTwo pairs ->
+          Appends.measure(pairs, cluster.recorder(window), this::appendToBoth);
+      case Load.AppendToLimited limited -> {
+        Load.StoredStreams stored = limited.stored();
+        yield Figures.of(
+            stored.inTurn(
+                limited.inFlight(),
+                cluster.recorder(window),
+                stream -> append(stored.id(stream), 1)),
+            1);
+      }
+      case Load.CreateAndDelete streams ->
+          Figures.of(
+              ClosedLoop.measure(
+                  streams.inFlight(),
+                  cluster.recorder(window),
+                  place -> createAndDelete("deleted-" + deleted.getAndIncrement())),
+              1);
+      case Load.Read read -> {
+        Load.StoredStreams stored = read.stored();
+        yield Figures.of(
+            "streams/s",
+            stored.inTurn(
+                read.inFlight(), cluster.recorder(window), stream -> readAll(stored, stream)),
+            stored.events());
+      }
+      case Load.Activate activate -> {
+        Load.StoredStreams stored = activate.stored();
+        yield Requests.measureFirst(
+            stored,
+            cluster.recorder(window),
+            this::stop,
+            stream -> stored.requireAll(stream, version(stored.id(stream))));
+      }
+      case Load.Decide decide ->
+          Requests.measureFirst(
+              decide.stored(),
               cluster.recorder(window),
-              place -> createAndDelete("deleted-" + deleted.getAndIncrement())),
-          1);
-    } else if (load instanceof Load.Read read) {
-      Load.StoredStreams stored = read.stored();
-      return Figures.of(
-          "streams/s",
-          stored.inTurn(
-              read.inFlight(), cluster.recorder(window), stream -> readAll(stored, stream)),
-          stored.events());
-    } else if (load instanceof Load.Activate activate) {
-      Load.StoredStreams stored = activate.stored();
-      return Requests.measureFirst(
-          stored,
-          cluster.recorder(window),
-          this::stop,
-          stream -> stored.requireAll(stream, version(stored.id(stream))));
-    } else if (load instanceof Load.Decide decide) {
-      return Requests.measureFirst(
-          decide.stored(),
-          cluster.recorder(window),
-          this::stop,
-          stream -> commands.decide(decide.stored(), stream));
-    } else if (load instanceof Load.Handle handle) {
-      return commands.measure(handle, () -> cluster.recorder(window));
-    } else if (load instanceof Load.Occupy occupy) {
-      return occupy(occupy.streams());
-    }
-    throw Subject.cannot(this, load);
+              this::stop,
+              stream -> commands.decide(decide.stored(), stream));
+      case Load.Handle handle -> commands.measure(handle, () -> cluster.recorder(window));
+      case Load.Occupy occupy -> occupy(occupy.streams());
+      default -> throw Subject.cannot(this, load);
+    };
   }
 
   private CompletionStage<?> append(String stream, int events) {

@@ -46,14 +46,14 @@ public final class StrictSubject implements Subject {
 
   @Override
   public Figures measure(Load load, Duration window) throws Exception {
-    if (load instanceof Load.AppendToTwo pairs) {
-      return Appends.measure(pairs, cluster.recorder(window), this::appendToBoth);
-    } else if (load instanceof Load.Append append && append.streams() == 1) {
-      return appendUnlessAnEventMatches(append.inFlight(), window);
-    } else if (load instanceof Load.DecideShared shared) {
-      return SharedDecisions.measure(store, shared.events(), window);
-    }
-    throw Subject.cannot(this, load);
+    return switch (load) {
+      case Load.AppendToTwo pairs ->
+          Appends.measure(pairs, cluster.recorder(window), this::appendToBoth);
+      case Load.Append append when append.streams() == 1 ->
+          appendUnlessAnEventMatches(append.inFlight(), window);
+      case Load.DecideShared shared -> SharedDecisions.measure(store, shared.events(), window);
+      default -> throw Subject.cannot(this, load);
+    };
   }
 
   private CompletionStage<?> appendToBoth(String first, String second) {

@@ -88,6 +88,7 @@ public final class WriterSystem implements AutoCloseable {
    * Makes this node a member of another one's cluster, and waits until it is one. The first node
    * joins itself. Both need the settings {@link #CLUSTER}.
    */
+  @SuppressWarnings("ReferenceEquality")
   public void join(WriterSystem contact) throws InterruptedException {
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(Join.create(Cluster.get(contact.system).selfMember().address()));

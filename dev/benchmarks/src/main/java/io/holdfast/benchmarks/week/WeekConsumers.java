@@ -72,7 +72,7 @@ final class WeekConsumers {
     managers.forEach(name -> builder.run(manager(name)));
     Workflows workflows = builder.start();
     managers.forEach(name -> all.add(workflows.subscription(name)));
-    var unused =
+    var _ =
         Executors.newSingleThreadScheduledExecutor()
             .scheduleWithFixedDelay(this::recordInstances, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
   }

@@ -107,7 +107,7 @@ final class WeekLoad implements WeekCaller {
       Runnable tick =
           () -> {
             long number = ticks.getAndIncrement();
-            var unused = send(cycle.get((int) (number % cycle.size())), began + number * period);
+            var _ = send(cycle.get((int) (number % cycle.size())), began + number * period);
           };
       steady = sender.scheduleAtFixedRate(tick, 0, period, TimeUnit.MILLISECONDS);
     } else {
@@ -132,7 +132,7 @@ final class WeekLoad implements WeekCaller {
   }
 
   private void sendUntil(Kind kind, long due, long end) {
-    var unused =
+    var _ =
         send(kind, due)
             .thenRun(() -> {
               long now = System.currentTimeMillis();

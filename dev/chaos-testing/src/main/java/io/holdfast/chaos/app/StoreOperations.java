@@ -63,71 +63,67 @@ final class StoreOperations {
   }
 
   private CompletionStage<Outcome> start(Operation operation) {
-    if (operation instanceof Operation.Append append) {
-      return append(append, expected(append.expected()), event -> event);
-    } else if (operation instanceof Operation.Read read) {
-      return store
-          .readStream(read.stream(), options(read))
-          .thenApply(found -> Outcome.ok(events(found, found.currentVersion())));
-    } else if (operation instanceof Operation.GetVersion version) {
-      return store
-          .getStreamVersion(version.stream(), consistency(version.consistency()))
-          .thenApply(found -> Outcome.ok(new Result.Version(found)));
-    } else if (operation instanceof Operation.Exists exists) {
-      return store
-          .streamExists(exists.stream(), consistency(exists.consistency()))
-          .thenApply(found -> Outcome.ok(new Result.Existence(found)));
-    } else if (operation instanceof Operation.GetInfo info) {
-      return store
-          .getStreamInfo(info.stream(), consistency(info.consistency()))
-          .thenApply(StoreOperations::info);
-    } else if (operation instanceof Operation.Truncate truncate) {
-      return store
-          .truncateStream(truncate.stream(), truncate.before())
-          .thenApply(StoreOperations::info);
-    } else if (operation instanceof Operation.Delete delete) {
-      return store
-          .deleteStream(delete.stream(), expected(delete.expected()))
-          .thenApply(StoreOperations::info);
-    } else if (operation instanceof Operation.Close close) {
-      return store
-          .closeStream(close.stream(), expected(close.expected()))
-          .thenApply(StoreOperations::info);
-    } else if (operation instanceof Operation.SetMaxCount limit) {
-      return store
-          .setStreamMetadata(
-              limit.stream(),
-              limit.maxCount() == 0
-                  ? StreamMetadata.none()
-                  : StreamMetadata.none().withMaxCount(limit.maxCount()))
-          .thenApply(StoreOperations::info);
-    } else if (operation instanceof Operation.AppendAll all) {
-      return Transfers.append(store, ids, all);
-    } else if (operation instanceof Operation.GetBalance balance) {
-      return Transfers.balance(store, balance.stream());
-    } else if (operation instanceof Operation.Command command) {
-      return sales.handle(command);
-    } else if (operation instanceof Operation.ReadLedger read) {
-      return sales.ledger(read.stream());
-    } else if (operation instanceof Operation.AppendUnless append) {
-      return append(
-          append,
-          ExpectedVersion.noneMatching(query(append.query()), append.after()),
-          event -> event.withTags(Set.copyOf(append.tags())));
-    } else if (operation instanceof Operation.Find find) {
-      return store
-          .readStream(find.stream(), ReadStreamOptions.all().matching(query(find.query())))
-          .thenApply(found -> Outcome.ok(events(found, found.readTo())));
-    } else if (operation instanceof Operation.AwaitHandled awaited) {
-      return subscription
-          .awaitHandled(awaited.stream(), awaited.version(), PATIENCE)
-          .thenApply(handled -> Outcome.ok(new Result.Handled()));
-    } else if (operation instanceof Operation.AwaitCaughtUp) {
-      return subscription
-          .awaitCaughtUp(PATIENCE)
-          .thenApply(handled -> Outcome.ok(new Result.Handled()));
-    }
-    throw new IllegalArgumentException("an event store cannot do " + operation);
+    return switch (operation) {
+      case Operation.Append append -> append(append, expected(append.expected()), event -> event);
+      case Operation.Read read ->
+          store
+              .readStream(read.stream(), options(read))
+              .thenApply(found -> Outcome.ok(events(found, found.currentVersion())));
+      case Operation.GetVersion version ->
+          store
+              .getStreamVersion(version.stream(), consistency(version.consistency()))
+              .thenApply(found -> Outcome.ok(new Result.Version(found)));
+      case Operation.Exists exists ->
+          store
+              .streamExists(exists.stream(), consistency(exists.consistency()))
+              .thenApply(found -> Outcome.ok(new Result.Existence(found)));
+      case Operation.GetInfo info ->
+          store
+              .getStreamInfo(info.stream(), consistency(info.consistency()))
+              .thenApply(StoreOperations::info);
+      case Operation.Truncate truncate ->
+          store
+              .truncateStream(truncate.stream(), truncate.before())
+              .thenApply(StoreOperations::info);
+      case Operation.Delete delete ->
+          store
+              .deleteStream(delete.stream(), expected(delete.expected()))
+              .thenApply(StoreOperations::info);
+      case Operation.Close close ->
+          store
+              .closeStream(close.stream(), expected(close.expected()))
+              .thenApply(StoreOperations::info);
+      case Operation.SetMaxCount limit ->
+          store
+              .setStreamMetadata(
+                  limit.stream(),
+                  limit.maxCount() == 0
+                      ? StreamMetadata.none()
+                      : StreamMetadata.none().withMaxCount(limit.maxCount()))
+              .thenApply(StoreOperations::info);
+      case Operation.AppendAll all -> Transfers.append(store, ids, all);
+      case Operation.GetBalance balance -> Transfers.balance(store, balance.stream());
+      case Operation.Command command -> sales.handle(command);
+      case Operation.ReadLedger read -> sales.ledger(read.stream());
+      case Operation.AppendUnless append ->
+          append(
+              append,
+              ExpectedVersion.noneMatching(query(append.query()), append.after()),
+              event -> event.withTags(Set.copyOf(append.tags())));
+      case Operation.Find find ->
+          store
+              .readStream(find.stream(), ReadStreamOptions.all().matching(query(find.query())))
+              .thenApply(found -> Outcome.ok(events(found, found.readTo())));
+      case Operation.AwaitHandled awaited ->
+          subscription
+              .awaitHandled(awaited.stream(), awaited.version(), PATIENCE)
+              .thenApply(handled -> Outcome.ok(new Result.Handled()));
+      case Operation.AwaitCaughtUp _ ->
+          subscription
+              .awaitCaughtUp(PATIENCE)
+              .thenApply(handled -> Outcome.ok(new Result.Handled()));
+      default -> throw new IllegalArgumentException("an event store cannot do " + operation);
+    };
   }
 
   private CompletionStage<Outcome> append(
@@ -216,16 +212,16 @@ final class StoreOperations {
   /** Also of a failure that should not be: it is unknown what it has done. */
   static Outcome failed(Throwable failure) {
     Throwable cause = Stages.unwrap(failure);
-    if (cause instanceof ConcurrencyException conflict) {
-      return new Outcome.Conflict(conflict.actualVersion());
-    } else if (cause instanceof RejectedException rejected) {
-      return new Outcome.Refused(rejected instanceof StreamClosedException, rejected.toString());
-    } else if (cause instanceof NotHandledException notHandled
-        && notHandled.reason() == NotHandledException.Reason.NOT_STORED) {
-      return new Outcome.Conflict(-1);
-    } else if (cause instanceof UnavailableException || cause instanceof NotHandledException) {
-      return new Outcome.Unavailable(cause.toString());
-    }
-    return new Outcome.Unknown(cause.toString());
+    return switch (cause) {
+      case ConcurrencyException conflict -> new Outcome.Conflict(conflict.actualVersion());
+      case RejectedException rejected ->
+          new Outcome.Refused(rejected instanceof StreamClosedException, rejected.toString());
+      case NotHandledException notHandled
+          when notHandled.reason() == NotHandledException.Reason.NOT_STORED ->
+          new Outcome.Conflict(-1);
+      case UnavailableException _, NotHandledException _ ->
+          new Outcome.Unavailable(cause.toString());
+      default -> new Outcome.Unknown(cause.toString());
+    };
   }
 }

@@ -34,38 +34,31 @@ final class HistoryLoader {
    */
   void add(HistoryRecord record, String place) {
     lastAt = Math.max(lastAt, record.at());
-    if (record instanceof HistoryRecord.Invocation invocation) {
-      invoke(invocation, place);
-    } else if (record instanceof HistoryRecord.Completion completion) {
-      complete(completion, place);
-    } else if (record instanceof HistoryRecord.Delivery delivery) {
-      deliver(delivery, place);
-    } else if (record instanceof HistoryRecord.ConsumerStart start) {
-      consumers
-          .computeIfAbsent(
-              start.consumer(), name -> new Consumer(name, start.kind(), start.prefix()))
-          .start(start.after(), start.at());
-    } else if (record instanceof HistoryRecord.CaughtUp caughtUp) {
-      consumer(caughtUp.consumer(), place).catchUp();
-    } else if (record instanceof HistoryRecord.Finished finished) {
-      consumer(finished.consumer(), place).finish(finished.at());
-    } else if (record instanceof HistoryRecord.Expired expired) {
-      consumer(expired.consumer(), place).expire();
-    } else if (record instanceof HistoryRecord.Observed observed) {
-      observations.add(observed);
-    } else if (record instanceof HistoryRecord.FaultBegin begin) {
-      openFaults.put(begin.fault(), begin);
-    } else if (record instanceof HistoryRecord.Probing probing) {
-      probings.put(probing.fault(), probing);
-    } else if (record instanceof HistoryRecord.FaultEnd end) {
-      HistoryRecord.FaultBegin begin = openFaults.remove(end.fault());
-      if (begin == null) {
-        throw new UnusableHistoryException(
-            "%s: fault %s ends, but has not begun".formatted(place, end.fault()));
+    switch (record) {
+      case HistoryRecord.Invocation invocation -> invoke(invocation, place);
+      case HistoryRecord.Completion completion -> complete(completion, place);
+      case HistoryRecord.Delivery delivery -> deliver(delivery, place);
+      case HistoryRecord.ConsumerStart start ->
+          consumers
+              .computeIfAbsent(
+                  start.consumer(), name -> new Consumer(name, start.kind(), start.prefix()))
+              .start(start.after(), start.at());
+      case HistoryRecord.CaughtUp caughtUp -> consumer(caughtUp.consumer(), place).catchUp();
+      case HistoryRecord.Finished finished ->
+          consumer(finished.consumer(), place).finish(finished.at());
+      case HistoryRecord.Expired expired -> consumer(expired.consumer(), place).expire();
+      case HistoryRecord.Observed observed -> observations.add(observed);
+      case HistoryRecord.FaultBegin begin -> openFaults.put(begin.fault(), begin);
+      case HistoryRecord.Probing probing -> probings.put(probing.fault(), probing);
+      case HistoryRecord.FaultEnd end -> {
+        HistoryRecord.FaultBegin begin = openFaults.remove(end.fault());
+        if (begin == null) {
+          throw new UnusableHistoryException(
+              "%s: fault %s ends, but has not begun".formatted(place, end.fault()));
+        }
+        faults.add(fault(begin, end.at()));
       }
-      faults.add(fault(begin, end.at()));
-    } else {
-      throw new UnusableHistoryException("%s: a second header".formatted(place));
+      default -> throw new UnusableHistoryException("%s: a second header".formatted(place));
     }
   }
 

@@ -15,84 +15,70 @@ final class OpText {
   private OpText() {}
 
   static String of(Operation operation) {
-    if (operation instanceof Operation.Append append) {
-      return "append %s expecting %s".formatted(some(append.ids()), append.expected());
-    } else if (operation instanceof Operation.Persist persist) {
-      return "persist %s after %s".formatted(some(persist.ids()), persist.after());
-    } else if (operation instanceof Operation.Read read) {
-      return "%s%s read from %s%s%s"
-          .formatted(
-              read.last() ? "last " : "",
-              read.consistency().name().toLowerCase(Locale.ROOT),
-              read.from(),
-              read.to() == Long.MAX_VALUE ? "" : " to " + read.to(),
-              read.reverse() ? ", backwards" : "");
-    } else if (operation instanceof Operation.GetVersion get) {
-      return get.consistency().name().toLowerCase(Locale.ROOT) + " version";
-    } else if (operation instanceof Operation.Exists get) {
-      return get.consistency().name().toLowerCase(Locale.ROOT) + " existence";
-    } else if (operation instanceof Operation.GetInfo get) {
-      return get.consistency().name().toLowerCase(Locale.ROOT) + " info";
-    } else if (operation instanceof Operation.Truncate truncate) {
-      return "truncate before " + truncate.before();
-    } else if (operation instanceof Operation.Delete delete) {
-      return "delete expecting " + delete.expected();
-    } else if (operation instanceof Operation.Close close) {
-      return "close expecting " + close.expected();
-    } else if (operation instanceof Operation.SetMaxCount set) {
-      return "set maxCount " + set.maxCount();
-    } else if (operation instanceof Operation.AppendAll all) {
-      return "append to %s streams".formatted(all.parts().size());
-    } else if (operation instanceof Operation.Part part) {
-      return "append %s expecting %s, with other streams".formatted(part.ids(), part.expected());
-    } else if (operation instanceof Operation.AppendUnless append) {
-      return "append %s with tags %s unless %s after %s"
-          .formatted(append.ids(), append.tags(), append.query(), append.after());
-    } else if (operation instanceof Operation.Find find) {
-      return "find " + find.query();
-    } else if (operation instanceof Operation.GetBalance) {
-      return "balance";
-    } else if (operation instanceof Operation.Query) {
-      return "last query";
-    } else if (operation instanceof Operation.AwaitHandled await) {
-      return "wait until %s has handled version %s".formatted(await.consumer(), await.version());
-    } else if (operation instanceof Operation.AwaitCaughtUp await) {
-      return "wait until %s has handled all that is stored".formatted(await.consumer());
-    } else if (operation instanceof Operation.DeleteEvents delete) {
-      return "delete events to " + delete.to();
-    } else if (operation instanceof Operation.PutState put) {
-      return "store '%s' as revision %s".formatted(put.value(), put.revision());
-    } else if (operation instanceof Operation.GetState) {
-      return "read state";
-    } else if (operation instanceof Operation.Command command) {
-      return "%s%s %s, %s × %s"
-          .formatted(
-              command.tries() ? "tryHandle" : "handle",
-              command.once() ? "Once" : "",
-              command.id(),
-              command.events(),
-              command.change());
-    } else if (operation instanceof Operation.ReadLedger) {
-      return "last read";
-    }
-    return "recover";
+    return switch (operation) {
+      case Operation.Append append ->
+          "append %s expecting %s".formatted(some(append.ids()), append.expected());
+      case Operation.Persist persist ->
+          "persist %s after %s".formatted(some(persist.ids()), persist.after());
+      case Operation.Read read ->
+          "%s%s read from %s%s%s"
+              .formatted(
+                  read.last() ? "last " : "",
+                  read.consistency().name().toLowerCase(Locale.ROOT),
+                  read.from(),
+                  read.to() == Long.MAX_VALUE ? "" : " to " + read.to(),
+                  read.reverse() ? ", backwards" : "");
+      case Operation.GetVersion get ->
+          get.consistency().name().toLowerCase(Locale.ROOT) + " version";
+      case Operation.Exists get -> get.consistency().name().toLowerCase(Locale.ROOT) + " existence";
+      case Operation.GetInfo get -> get.consistency().name().toLowerCase(Locale.ROOT) + " info";
+      case Operation.Truncate truncate -> "truncate before " + truncate.before();
+      case Operation.Delete delete -> "delete expecting " + delete.expected();
+      case Operation.Close close -> "close expecting " + close.expected();
+      case Operation.SetMaxCount set -> "set maxCount " + set.maxCount();
+      case Operation.AppendAll all -> "append to %s streams".formatted(all.parts().size());
+      case Operation.Part part ->
+          "append %s expecting %s, with other streams".formatted(part.ids(), part.expected());
+      case Operation.AppendUnless append ->
+          "append %s with tags %s unless %s after %s"
+              .formatted(append.ids(), append.tags(), append.query(), append.after());
+      case Operation.Find find -> "find " + find.query();
+      case Operation.GetBalance _ -> "balance";
+      case Operation.Query _ -> "last query";
+      case Operation.AwaitHandled await ->
+          "wait until %s has handled version %s".formatted(await.consumer(), await.version());
+      case Operation.AwaitCaughtUp await ->
+          "wait until %s has handled all that is stored".formatted(await.consumer());
+      case Operation.DeleteEvents delete -> "delete events to " + delete.to();
+      case Operation.PutState put ->
+          "store '%s' as revision %s".formatted(put.value(), put.revision());
+      case Operation.GetState _ -> "read state";
+      case Operation.Command command ->
+          "%s%s %s, %s × %s"
+              .formatted(
+                  command.tries() ? "tryHandle" : "handle",
+                  command.once() ? "Once" : "",
+                  command.id(),
+                  command.events(),
+                  command.change());
+      case Operation.ReadLedger _ -> "last read";
+      default -> "recover";
+    };
   }
 
   static String of(Outcome outcome) {
-    if (outcome instanceof Outcome.Ok ok) {
-      return of(ok.result());
-    } else if (outcome instanceof Outcome.Conflict conflict) {
-      return conflict.actualVersion() < 0
-          ? "conflict"
-          : "conflict at version " + conflict.actualVersion();
-    } else if (outcome instanceof Outcome.Conflicts conflicts) {
-      return "conflict at " + conflicts.actualVersions();
-    } else if (outcome instanceof Outcome.Refused refused) {
-      return refused.closed() ? "refused, closed" : "refused: " + refused.reason();
-    } else if (outcome instanceof Outcome.Unavailable unavailable) {
-      return "unavailable: " + unavailable.reason();
-    }
-    return "unknown: " + ((Outcome.Unknown) outcome).reason();
+    return switch (outcome) {
+      case Outcome.Ok ok -> of(ok.result());
+      case Outcome.Conflict conflict ->
+          conflict.actualVersion() < 0
+              ? "conflict"
+              : "conflict at version " + conflict.actualVersion();
+      case Outcome.Conflicts conflicts -> "conflict at " + conflicts.actualVersions();
+      case Outcome.Refused refused ->
+          refused.closed() ? "refused, closed" : "refused: " + refused.reason();
+      case Outcome.Unavailable unavailable -> "unavailable: " + unavailable.reason();
+      case Outcome.Unknown unknown -> "unknown: " + unknown.reason();
+    };
   }
 
   private static String of(Result result) {

@@ -30,19 +30,20 @@ final class PartOps {
 
   /** The answer for one stream. If the answer does not name it, the part was refused for now. */
   private static Outcome outcome(Operation.Part part, int index, Outcome whole) {
-    if (whole instanceof Outcome.Ok ok && ok.result() instanceof Result.AppendedAll all) {
-      return all.already() && part.ids().isEmpty()
-          ? new Outcome.Unavailable("an earlier attempt has looked at this stream")
-          : Outcome.ok(appended(part, all.firsts().get(index), all.already()));
-    } else if (whole instanceof Outcome.Conflicts conflicts) {
-      Long actual = conflicts.actualVersions().get(part.stream());
-      return actual == null
-          ? new Outcome.Unavailable("another stream is not as expected")
-          : new Outcome.Conflict(actual);
-    } else if (whole instanceof Outcome.Refused refused) {
-      return new Outcome.Refused(false, refused.reason());
-    }
-    return whole;
+    return switch (whole) {
+      case Outcome.Ok ok when ok.result() instanceof Result.AppendedAll all ->
+          all.already() && part.ids().isEmpty()
+              ? new Outcome.Unavailable("an earlier attempt has looked at this stream")
+              : Outcome.ok(appended(part, all.firsts().get(index), all.already()));
+      case Outcome.Conflicts conflicts -> {
+        Long actual = conflicts.actualVersions().get(part.stream());
+        yield actual == null
+            ? new Outcome.Unavailable("another stream is not as expected")
+            : new Outcome.Conflict(actual);
+      }
+      case Outcome.Refused refused -> new Outcome.Refused(false, refused.reason());
+      default -> whole;
+    };
   }
 
   private static Result appended(Operation.Part part, long first, boolean already) {

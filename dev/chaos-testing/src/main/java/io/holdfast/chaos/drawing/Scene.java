@@ -44,7 +44,7 @@ record Scene(List<Evidence> marked, List<Evidence> others, List<Fault> faults, L
 
   /** Clients, then consumers. */
   private static List<String> rows(List<Evidence> all) {
-    Comparator<String> order = Comparator.comparing(String::length);
+    Comparator<String> order = Comparator.comparingInt(String::length);
     TreeSet<String> clients = new TreeSet<>(order.thenComparing(Comparator.naturalOrder()));
     TreeSet<String> consumers = new TreeSet<>();
     for (Evidence one : all) {

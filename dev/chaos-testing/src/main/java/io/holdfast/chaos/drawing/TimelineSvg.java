@@ -127,6 +127,7 @@ final class TimelineSvg {
     }
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // This module lacks the annotation.
   private void add(String format, Object... arguments) {
     svg.append(String.format(Locale.ROOT, format, arguments)).append('\n');
   }

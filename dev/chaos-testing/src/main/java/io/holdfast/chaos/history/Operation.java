@@ -43,33 +43,23 @@ public sealed interface Operation {
 
   /** Whether it can succeed with such a result. */
   default boolean isAnsweredBy(Result result) {
-    if (this instanceof Adding) {
-      return result instanceof Result.Appended;
-    } else if (this instanceof AppendAll all) {
-      return result instanceof Result.AppendedAll appended
-          && appended.firsts().size() == all.parts().size();
-    } else if (this instanceof Read || this instanceof Find) {
-      return result instanceof Result.Events;
-    } else if (this instanceof GetVersion || this instanceof Query) {
-      return result instanceof Result.Version;
-    } else if (this instanceof Exists) {
-      return result instanceof Result.Existence;
-    } else if (this instanceof Recover) {
-      return result instanceof Result.Recovered;
-    } else if (this instanceof GetBalance) {
-      return result instanceof Result.Balance;
-    } else if (this instanceof AwaitHandled || this instanceof AwaitCaughtUp) {
-      return result instanceof Result.Handled;
-    } else if (this instanceof DeleteEvents || this instanceof PutState) {
-      return result instanceof Result.Stored;
-    } else if (this instanceof GetState) {
-      return result instanceof Result.State;
-    } else if (this instanceof Command) {
-      return result instanceof Result.Accepted || result instanceof Result.SoldOut;
-    } else if (this instanceof ReadLedger) {
-      return result instanceof Result.Ledger;
-    }
-    return result instanceof Result.Info;
+    return switch (this) {
+      case Adding _ -> result instanceof Result.Appended;
+      case AppendAll all ->
+          result instanceof Result.AppendedAll appended
+              && appended.firsts().size() == all.parts().size();
+      case Read _, Find _ -> result instanceof Result.Events;
+      case GetVersion _, Query _ -> result instanceof Result.Version;
+      case Exists _ -> result instanceof Result.Existence;
+      case Recover _ -> result instanceof Result.Recovered;
+      case GetBalance _ -> result instanceof Result.Balance;
+      case AwaitHandled _, AwaitCaughtUp _ -> result instanceof Result.Handled;
+      case DeleteEvents _, PutState _ -> result instanceof Result.Stored;
+      case GetState _ -> result instanceof Result.State;
+      case Command _ -> result instanceof Result.Accepted || result instanceof Result.SoldOut;
+      case ReadLedger _ -> result instanceof Result.Ledger;
+      default -> result instanceof Result.Info;
+    };
   }
 
   /** An operation that adds events, all of them or none. Answered by {@link Result.Appended}. */

@@ -169,7 +169,7 @@ final class AppProcess {
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     pending.put(number, answer);
     health.requested();
-    var unused =
+    var _ =
         answer.whenComplete((outcome, failure) -> {
           pending.remove(number);
           if (failure == null) {

@@ -130,7 +130,7 @@ final class Applications implements AutoCloseable {
             logs,
             durable);
     running.add(process);
-    var unused =
+    var _ =
         process
             .ended()
             .thenRunAsync(() -> {

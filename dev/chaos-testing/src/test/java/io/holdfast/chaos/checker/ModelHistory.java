@@ -264,26 +264,25 @@ final class ModelHistory {
     String id = operation.stream();
     ModelStream stream = stream(id);
     Outcome outcome;
-    if (operation instanceof Operation.AppendAll all) {
-      outcome = append(all);
-    } else if (operation instanceof Operation.Find find) {
-      outcome = stream.find(find);
-    } else if (operation instanceof Operation.AwaitHandled awaited) {
-      outcome = await(awaited);
-    } else if (operation instanceof Operation.AwaitCaughtUp awaited) {
-      consumer(awaited.consumer()).readAll(now);
-      outcome = Outcome.ok(new Result.Handled());
-    } else if (operation instanceof Operation.Adding adding) {
-      long before = stream.version();
-      outcome =
-          adding instanceof Operation.Persist persist && persist.after() != before
-              ? new Outcome.Unknown("was taken by another writer")
-              : stream.append(adding);
-      logAfter(before, id);
-    } else if (operation instanceof Operation.Recover) {
-      outcome = stream.recover(random.nextInt((int) stream.version() + 1));
-    } else {
-      outcome = stream.change(operation);
+    switch (operation) {
+      case Operation.AppendAll all -> outcome = append(all);
+      case Operation.Find find -> outcome = stream.find(find);
+      case Operation.AwaitHandled awaited -> outcome = await(awaited);
+      case Operation.AwaitCaughtUp awaited -> {
+        consumer(awaited.consumer()).readAll(now);
+        outcome = Outcome.ok(new Result.Handled());
+      }
+      case Operation.Adding adding -> {
+        long before = stream.version();
+        outcome =
+            adding instanceof Operation.Persist persist && persist.after() != before
+                ? new Outcome.Unknown("was taken by another writer")
+                : stream.append(adding);
+        logAfter(before, id);
+      }
+      case Operation.Recover _ ->
+          outcome = stream.recover(random.nextInt((int) stream.version() + 1));
+      default -> outcome = stream.change(operation);
     }
     if (random.nextInt(3) == 0) {
       stream.forget();
@@ -351,20 +350,24 @@ final class ModelHistory {
   private Outcome finish(Operation operation, Outcome outcome, ModelStream.View view) {
     ModelStream stream = stream(operation.stream());
     ModelStream.View old = stream.ownersView();
-    if (operation instanceof Operation.Read read) {
-      return stream.read(read, read.consistency() == Consistency.OWNER ? old : view);
-    } else if (operation instanceof Operation.GetVersion get) {
-      ModelStream.View seen = get.consistency() == Consistency.OWNER ? old : view;
-      return Outcome.ok(new Result.Version(seen.version()));
-    } else if (operation instanceof Operation.Exists get) {
-      ModelStream.View seen = get.consistency() == Consistency.OWNER ? old : view;
-      return Outcome.ok(new Result.Existence(seen.first() <= seen.version()));
-    } else if (operation instanceof Operation.GetInfo get) {
-      ModelStream.View seen = get.consistency() == Consistency.OWNER ? old : view;
-      return Outcome.ok(
-          new Result.Info(seen.version(), seen.first(), seen.closed(), seen.maxCount()));
-    }
-    return outcome;
+    return switch (operation) {
+      case Operation.Read read ->
+          stream.read(read, read.consistency() == Consistency.OWNER ? old : view);
+      case Operation.GetVersion get -> {
+        ModelStream.View seen = get.consistency() == Consistency.OWNER ? old : view;
+        yield Outcome.ok(new Result.Version(seen.version()));
+      }
+      case Operation.Exists get -> {
+        ModelStream.View seen = get.consistency() == Consistency.OWNER ? old : view;
+        yield Outcome.ok(new Result.Existence(seen.first() <= seen.version()));
+      }
+      case Operation.GetInfo get -> {
+        ModelStream.View seen = get.consistency() == Consistency.OWNER ? old : view;
+        yield Outcome.ok(
+            new Result.Info(seen.version(), seen.first(), seen.closed(), seen.maxCount()));
+      }
+      default -> outcome;
+    };
   }
 
   /** All is quiet: the consumers come to the end, and every stream is read. */

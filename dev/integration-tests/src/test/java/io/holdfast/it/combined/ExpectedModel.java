@@ -20,8 +20,8 @@ final class ExpectedModel {
     static final int WHOLE = -1;
     static final Comparator<Parked> ORDER =
         Comparator.comparing(Parked::stream)
-            .thenComparing(Parked::version)
-            .thenComparing(Parked::part);
+            .thenComparingLong(Parked::version)
+            .thenComparingInt(Parked::part);
 
     static Parked of(ParkedEvent event) {
       return new Parked(event.streamId(), event.version(), event.part().orElse(WHOLE));

@@ -82,45 +82,35 @@ final class Run {
 
   private void change(Step step) {
     Writer writer = new Writer(store, history);
-    if (step instanceof Step.Append append) {
-      writer.append(append).ifPresent(operator::awaitHandled);
-    } else if (step instanceof Step.Transaction transaction) {
-      writer.append(transaction);
-    } else if (step instanceof Step.Truncate truncate) {
-      writer.truncate(truncate);
-    } else if (step instanceof Step.Delete delete) {
-      writer.delete(delete);
-    } else if (step instanceof Step.Erase erase) {
-      writer.erase(erase);
-      commands = new Commands(store, history); // A service may remember erased data for 30 s.
-    } else if (step instanceof Step.Pay pay) {
-      commands.pay(pay);
-    } else if (step instanceof Step.Ship ship) {
-      commands.ship(ship);
-    } else if (step instanceof Step.Midway midway) {
-      operator.pause();
-      writer.append(midway.append()).ifPresent(operator::awaitHandled);
-      operator.midway(midway.choice(), () -> operate(midway.meanwhile()));
-    } else {
-      operate(step);
+    switch (step) {
+      case Step.Append append -> writer.append(append).ifPresent(operator::awaitHandled);
+      case Step.Transaction transaction -> writer.append(transaction);
+      case Step.Truncate truncate -> writer.truncate(truncate);
+      case Step.Delete delete -> writer.delete(delete);
+      case Step.Erase erase -> {
+        writer.erase(erase);
+        commands = new Commands(store, history); // A service may remember erased data for 30 s.
+      }
+      case Step.Pay pay -> commands.pay(pay);
+      case Step.Ship ship -> commands.ship(ship);
+      case Step.Midway midway -> {
+        operator.pause();
+        writer.append(midway.append()).ifPresent(operator::awaitHandled);
+        operator.midway(midway.choice(), () -> operate(midway.meanwhile()));
+      }
+      default -> operate(step);
     }
   }
 
   private void operate(Step step) {
-    if (step instanceof Step.Pause) {
-      operator.pause();
-    } else if (step instanceof Step.Resume) {
-      operator.resume();
-    } else if (step instanceof Step.Rebuild rebuild) {
-      operator.rebuild(rebuild);
-    } else if (step instanceof Step.Replay replay) {
-      operator.replay(replay);
-    } else if (step instanceof Step.Discard discard) {
-      operator.discard(discard.choice());
-    } else if (step instanceof Step.Rescale rescale) {
-      operator.rescale(rescale.instances());
-    } else {
-      stop(((Step.Stop) step).isOrderly());
+    switch (step) {
+      case Step.Pause _ -> operator.pause();
+      case Step.Resume _ -> operator.resume();
+      case Step.Rebuild rebuild -> operator.rebuild(rebuild);
+      case Step.Replay replay -> operator.replay(replay);
+      case Step.Discard discard -> operator.discard(discard.choice());
+      case Step.Rescale rescale -> operator.rescale(rescale.instances());
+      default -> stop(((Step.Stop) step).isOrderly());
     }
   }
 

@@ -62,7 +62,7 @@ class UndeclaredStatesTest {
         initial,
         (command, state) -> {
           if (command.equals("refused")) {
-            var unused = evolve.apply(state, command);
+            var _ = evolve.apply(state, command);
             throw new IllegalStateException(command);
           }
           return List.of(command.split(" "));

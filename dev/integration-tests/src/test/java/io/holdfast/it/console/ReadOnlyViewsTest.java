@@ -189,7 +189,7 @@ class ReadOnlyViewsTest {
     UUID owner = get(storage.readOwnership("Lost|1")).orElseThrow().owners().get(0).writer();
 
     network.holdRequests(CqlRequest.EVENT_WRITE.of("Lost|1"));
-    var unused = append(store, "Lost|1");
+    var _ = append(store, "Lost|1");
     await().until(() -> network.heldAnswers() > 0);
     await()
         .until(() ->
@@ -208,7 +208,7 @@ class ReadOnlyViewsTest {
     WriterLogs.awaitSettled(
         storage, get(storage.readOwnership(stream)).orElseThrow().owners().get(0).writer());
     network.holdRequests(CqlRequest.LOG_WRITE);
-    var unused = store.appendBatch(note);
+    var _ = store.appendBatch(note);
     await()
         .until(() -> network.heldAnswers() > 0 && get(storage.readBatch(stream, next)).isPresent());
   }

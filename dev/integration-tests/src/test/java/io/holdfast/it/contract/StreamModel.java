@@ -21,15 +21,12 @@ final class StreamModel {
     REFUSED;
 
     static Outcome of(AppendOutcome outcome) {
-      if (outcome instanceof AppendOutcome.Appended) {
-        return APPENDED;
-      } else if (outcome instanceof AppendOutcome.AlreadyAppended) {
-        return ALREADY_APPENDED;
-      } else if (outcome instanceof AppendOutcome.Conflict
-          || outcome instanceof AppendOutcome.Rejected) {
-        return REFUSED;
-      }
-      throw new AssertionError(outcome);
+      return switch (outcome) {
+        case AppendOutcome.Appended _ -> APPENDED;
+        case AppendOutcome.AlreadyAppended _ -> ALREADY_APPENDED;
+        case AppendOutcome.Conflict _, AppendOutcome.Rejected _ -> REFUSED;
+        default -> throw new AssertionError(outcome);
+      };
     }
   }
 

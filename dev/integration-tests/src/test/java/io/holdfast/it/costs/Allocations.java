@@ -21,7 +21,7 @@ final class Allocations {
   /** By thread. The bytes of this reading itself do not count afterwards. */
   static Map<Long, Long> mark() {
     Map<Long, Long> byThread = now();
-    byThread.put(Thread.currentThread().getId(), THREADS.getCurrentThreadAllocatedBytes());
+    byThread.put(Thread.currentThread().threadId(), THREADS.getCurrentThreadAllocatedBytes());
     return byThread;
   }
 

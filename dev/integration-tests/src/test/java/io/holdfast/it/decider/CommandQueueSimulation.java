@@ -470,7 +470,7 @@ final class CommandQueueSimulation {
     }
     CompletableFuture<Integer> ended =
         reply.handle((result, failure) -> historySize).toCompletableFuture();
-    var unused = ended.thenRun(changes::release);
+    var _ = ended.thenRun(changes::release);
     calls.add(new Call(node, orders, id, historySize - 1, reply.toCompletableFuture(), ended));
   }
 

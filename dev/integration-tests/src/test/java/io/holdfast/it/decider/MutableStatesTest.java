@@ -65,7 +65,7 @@ class MutableStatesTest {
             meanwhile = () -> {};
             once.run();
             if (command.equals("refused")) {
-              var unused = evolve.apply(state, command);
+              var _ = evolve.apply(state, command);
               throw new IllegalStateException(command);
             }
             return List.of(command.split(" "));

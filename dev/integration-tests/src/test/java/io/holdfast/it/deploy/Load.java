@@ -43,7 +43,7 @@ final class Load implements AutoCloseable {
               threads.shutdown();
             }
           };
-      var unused = threads.scheduleWithFixedDelay(next, 0, pause.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = threads.scheduleWithFixedDelay(next, 0, pause.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 

@@ -73,16 +73,14 @@ class AppendingGuideTest {
 
   static class Answers {
     static String answer(AppendOutcome outcome) {
-      if (outcome instanceof AppendOutcome.Appended done) {
-        return "201 version " + done.currentVersion();
-      } else if (outcome instanceof AppendOutcome.AlreadyAppended before) {
-        return "200 version " + before.currentVersion();
-      } else if (outcome instanceof AppendOutcome.Conflict conflict) {
-        return "409 now at version " + conflict.exception().actualVersion();
-      } else if (outcome instanceof AppendOutcome.Rejected rejected) {
-        return "400 " + rejected.exception().getMessage();
-      }
-      return "503 try again with the same event ids"; // overloaded, unavailable, unknown
+      return switch (outcome) {
+        case AppendOutcome.Appended done -> "201 version " + done.currentVersion();
+        case AppendOutcome.AlreadyAppended before -> "200 version " + before.currentVersion();
+        case AppendOutcome.Conflict conflict ->
+            "409 now at version " + conflict.exception().actualVersion();
+        case AppendOutcome.Rejected rejected -> "400 " + rejected.exception().getMessage();
+        default -> "503 try again with the same event ids"; // overloaded, unavailable, unknown
+      };
     }
   }
 

@@ -158,9 +158,16 @@ class GuardrailsTest {
       assertThat(next).as("appends until the streams have moved").isLessThan(3 * STREAMS.size());
       get(cluster.store(0).append(event(STREAMS.get(next % STREAMS.size()))));
     }
-    String inbox = "SELECT * FROM guarded.revocations WHERE writer_id = %s LIMIT 1";
+
     await()
-        .until(() -> hasEnded(first, admin) || admin.execute(inbox.formatted(first)).one() == null);
+        .until(() ->
+            hasEnded(first, admin)
+                || admin
+                        .execute(
+                            "SELECT * FROM guarded.revocations WHERE writer_id = %s LIMIT 1"
+                                .formatted(first))
+                        .one()
+                    == null);
   }
 
   /** A writer that was replaced loses its streams to bids, which do not change their owners. */

@@ -127,17 +127,6 @@ class MovedCassandraTest {
 
   /** Answers each line {@code append} or {@code health}. Its argument is Cassandra's port. */
   static final class Application {
-    private static final String SETTINGS =
-        """
-        pekko.actor.provider = cluster
-        pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
-        holdfast.health-check.tolerance = 0 s
-        holdfast.cassandra.schema.replication { class = NetworkTopologyStrategy, replication_factor = 2 }
-        datastax-java-driver.basic {
-          contact-points = ["cassandra.test:%s"]
-          load-balancing-policy.local-datacenter = here
-        }
-        """;
 
     private Application() {}
 
@@ -151,7 +140,18 @@ class MovedCassandraTest {
                 Behaviors.empty(),
                 "moved",
                 ConfigFactory.load(
-                    ConfigFactory.parseString(SETTINGS.formatted(arguments[0]))
+                    ConfigFactory.parseString(
+                            """
+                            pekko.actor.provider = cluster
+                            pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+                            holdfast.health-check.tolerance = 0 s
+                            holdfast.cassandra.schema.replication { class = NetworkTopologyStrategy, replication_factor = 2 }
+                            datastax-java-driver.basic {
+                              contact-points = ["cassandra.test:%s"]
+                              load-balancing-policy.local-datacenter = here
+                            }
+                            """
+                                .formatted(arguments[0]))
                         .withFallback(TestConfig.PATIENT)));
         Cluster.get(system).manager().tell(Join.create(system.address()));
         EventStore store = EventStore.builder(system).start();

@@ -112,6 +112,7 @@ class OrdinaryWeekTest {
     await().until(() -> systems.stream().allMatch(OrdinaryWeekTest::isUp));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static boolean isUp(ActorSystem<?> system) {
     return Cluster.get(system).selfMember().status() == MemberStatus.up();
   }
@@ -308,8 +309,15 @@ class OrdinaryWeekTest {
   }
 
   private Map<String, UUID> tableIds(EmbeddedCassandra node) {
-    String select = "SELECT table_name, id FROM system_schema.tables WHERE keyspace_name = '%s'";
-    List<Row> tables = session.execute(on(node, select.formatted(KEYSPACE))).all();
+
+    List<Row> tables =
+        session
+            .execute(
+                on(
+                    node,
+                    "SELECT table_name, id FROM system_schema.tables WHERE keyspace_name = '%s'"
+                        .formatted(KEYSPACE)))
+            .all();
     return tables.stream()
         .collect(Collectors.toMap(row -> row.getString(0), row -> row.getUuid(1)));
   }

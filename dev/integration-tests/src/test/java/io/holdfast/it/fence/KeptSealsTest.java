@@ -220,8 +220,14 @@ class KeptSealsTest {
       }
     }
 
-    String select = "SELECT births, bids FROM %s.streams WHERE persistence_id = ?";
-    Row row = CASSANDRA.session().execute(select.formatted(keyspace), stream).all().get(0);
+    Row row =
+        CASSANDRA
+            .session()
+            .execute(
+                "SELECT births, bids FROM %s.streams WHERE persistence_id = ?".formatted(keyspace),
+                stream)
+            .all()
+            .get(0);
     assertThat(row.getSet("births", TupleValue.class)).hasSize(1);
     assertThat(row.getSet("bids", TupleValue.class)).hasSize(1);
   }

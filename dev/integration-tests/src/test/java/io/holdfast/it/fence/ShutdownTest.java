@@ -144,7 +144,7 @@ class ShutdownTest {
 
     void next() {
       String text = "text " + mine.size();
-      var unused =
+      var _ =
           append(actor, text)
               .thenAccept(answer -> {
                 if (answer.isAcknowledged()) {

@@ -284,7 +284,7 @@ class ChangedSchemaTest {
       AtomicLong acknowledged = new AtomicLong(truncated);
       await()
           .until(() -> {
-            var unused =
+            var _ =
                 writer
                     .store()
                     .appendBatch(batch(STREAMS.get(0)))

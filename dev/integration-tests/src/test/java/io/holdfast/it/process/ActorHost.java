@@ -92,7 +92,7 @@ final class ActorHost extends AbstractBehavior<ActorHost.Message> {
   private <T> CompletableFuture<T> whenDone(Consumer<T> answer) {
     ActorRef<Message> self = getContext().getSelf();
     CompletableFuture<T> done = new CompletableFuture<>();
-    var unused =
+    var _ =
         done.thenAccept(result -> {
           answer.accept(result);
           self.tell(new Done());

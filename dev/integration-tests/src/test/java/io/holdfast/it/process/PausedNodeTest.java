@@ -260,7 +260,7 @@ class PausedNodeTest {
     }
 
     private void append() {
-      var unused =
+      var _ =
           store
               .tryAppend(batch(stream, "item"))
               .thenAccept(outcome -> {

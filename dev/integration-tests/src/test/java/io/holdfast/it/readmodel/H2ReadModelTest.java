@@ -60,6 +60,7 @@ class H2ReadModelTest extends InMemoryStoreContract {
 
   @Test
   @Tag("slow")
+  @SuppressWarnings("JUnitMethodInvoked") // It examines the pool after that test.
   void aTimeoutLeavesTheSettingsOfItsConnectionAsTheyWere() throws SQLException {
     freesTheConnectionOfAHandlerThatIgnoresItsTimeout();
     try (Connection first = pool.getConnection();

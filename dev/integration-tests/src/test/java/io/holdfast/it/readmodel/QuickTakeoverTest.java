@@ -149,7 +149,7 @@ class QuickTakeoverTest {
     for (Child child : List.of(oldest, youngest)) {
       child.run("start", postgres.url(), String.join(" ", managers));
     }
-    var unused =
+    var _ =
         load.scheduleAtFixedRate(this::tick, 0, 1_000 / APPENDS_PER_SECOND, TimeUnit.MILLISECONDS);
     phase("start");
     awaitReturn();

@@ -146,7 +146,7 @@ final class TakeoverNode implements AutoCloseable {
           continue; // The handler answers.
         }
         case "rebuild" -> {
-          var unused =
+          var _ =
               node.startArchive(words.get(1))
                   .rebuild(connection -> holdUntil(new CountDownLatch(1)));
           continue; // The callback answers.

@@ -59,7 +59,7 @@ class ReadConsistencyTest {
   private static final int QUESTIONS = 200;
 
   /** A question that a version answers. */
-  private record Question(String name, Ask ask) {
+  record Question(String name, Ask ask) {
     @Override
     public String toString() {
       return name;

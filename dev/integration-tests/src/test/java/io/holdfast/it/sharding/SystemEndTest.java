@@ -199,7 +199,7 @@ class SystemEndTest {
       CompletableFuture<?> ended = system.getWhenTerminated().toCompletableFuture();
       ScheduledExecutorService caller = Executors.newSingleThreadScheduledExecutor();
       try {
-        var unused =
+        var _ =
             caller.scheduleWithFixedDelay(
                 () -> {
                   boolean afterTheEnd = ended.isDone();

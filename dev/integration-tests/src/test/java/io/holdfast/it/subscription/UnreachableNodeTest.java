@@ -36,15 +36,6 @@ class UnreachableNodeTest {
 
   private static final int INSTANCES = 4;
 
-  private static final String SETTINGS =
-      """
-      pekko.remote.artery.advanced.test-mode = on
-      pekko.cluster.failure-detector.acceptable-heartbeat-pause = 6 s
-      pekko.cluster.split-brain-resolver.stable-after = 1 hour
-      holdfast.subscription.heartbeat-interval = 1 s
-      holdfast.event-store.failover = %s
-      """;
-
   private static final class WithoutEvents implements TransactionalFeedHandler {
     @Override
     public CompletionStage<Optional<String>> offset(int instance) {
@@ -80,7 +71,15 @@ class UnreachableNodeTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void onlyFencedAndConsentingHandlersMoveAndOnlyWithFailover(boolean hasFailover) {
-    String settings = SETTINGS.formatted(hasFailover ? "on" : "off");
+    String settings =
+        """
+        pekko.remote.artery.advanced.test-mode = on
+        pekko.cluster.failure-detector.acceptable-heartbeat-pause = 6 s
+        pekko.cluster.split-brain-resolver.stable-after = 1 hour
+        holdfast.subscription.heartbeat-interval = 1 s
+        holdfast.event-store.failover = %s
+        """
+            .formatted(hasFailover ? "on" : "off");
     try (TestCluster cluster = TestCluster.start(CASSANDRA, KEYSPACES.empty(), 3, settings)) {
       List<Node> nodes = IntStream.range(0, 3).mapToObj(cluster::node).toList();
       Everywhere plain = start(nodes, node -> handling(node, named("plain")));

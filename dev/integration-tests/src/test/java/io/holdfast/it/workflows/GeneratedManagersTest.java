@@ -173,7 +173,7 @@ class GeneratedManagersTest {
         command -> {
           clock.advance(Duration.ofMillis(random.nextInt(20)));
           if (commandsUntilEvent.decrementAndGet() == 0) {
-            var unused = sources.append(current.get(), new Opened(current.get()));
+            var _ = sources.append(current.get(), new Opened(current.get()));
           }
         };
     Consumer<GeneratedManager.Trigger> arrival =

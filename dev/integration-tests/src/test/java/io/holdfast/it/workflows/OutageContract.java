@@ -310,7 +310,7 @@ abstract class OutageContract extends QueueContract {
         .hasSize(1);
 
     get(subscription.parked()).stream()
-        .sorted(Comparator.comparing(ParkedEvent::version).reversed())
+        .sorted(Comparator.comparingLong(ParkedEvent::version).reversed())
         .forEach(event -> get(subscription.discardParked(event)));
 
     assertThat(visitorsAfter(workflows, Duration.ofDays(7))).containsExactly("payout");

@@ -212,7 +212,7 @@ class RunningProcessesTest extends WorkflowsFixture {
         command -> {
           String mail = ((Visit) command).visitor();
           if (mail.equals("10") && sent.get() < 10) {
-            var unused = store.streams(name, Signal.class).append("1", new Knocked("1"));
+            var _ = store.streams(name, Signal.class).append("1", new Knocked("1"));
           }
           sent.set(Integer.parseInt(mail));
         };

@@ -171,7 +171,7 @@ class CopiedAppendsTest extends OnBothStores {
         appendTwo(
             entry,
             given -> {
-              var unused = store.appendBatch(copy(given, stream, Keeps.EVENT));
+              var _ = store.appendBatch(copy(given, stream, Keeps.EVENT));
               throw new RejectedException(stream, "too late");
             }));
   }

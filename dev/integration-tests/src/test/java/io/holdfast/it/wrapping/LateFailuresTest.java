@@ -299,7 +299,7 @@ class LateFailuresTest extends OnBothStores {
         wrapper(
                 false,
                 (given, next) -> {
-                  var unused = next.send(given);
+                  var _ = next.send(given);
                   throw new RejectedException(stream, "too late");
                 })
             .tryAppend(input);

@@ -141,7 +141,7 @@ class RebuiltAppendsTest extends OnBothStores {
     checksRefusals = keeps == Keeps.NOTHING;
     assertUnknown(
         through(given -> {
-          var unused = send(given, keeps);
+          var _ = send(given, keeps);
           return refusal();
         }),
         1);

@@ -113,10 +113,7 @@ final class PekkoImportCommand extends HoldfastCommand {
      * finished run shows whether this matters to the application.
      */
     void addForDeletedTags(ImportRun run) {
-      oldSettings
-          .forDeletedTags()
-          .filter(unused -> run.hasTagsAndDeletions())
-          .ifPresent(items::add);
+      oldSettings.forDeletedTags().filter(_ -> run.hasTagsAndDeletions()).ifPresent(items::add);
     }
   }
 

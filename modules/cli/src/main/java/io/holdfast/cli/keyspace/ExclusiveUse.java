@@ -203,7 +203,7 @@ public final class ExclusiveUse {
   public void pass(UUID generation, @Nullable String holder) {
     ifLockExists(() -> {
       if (holder != null && state().generation() == null) {
-        var unused = lock.lock(holder, generation); // The command has just created the table.
+        var _ = lock.lock(holder, generation); // The command has just created the table.
       }
       lock.pass(generation, holder);
     });

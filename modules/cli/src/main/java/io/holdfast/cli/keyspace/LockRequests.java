@@ -138,7 +138,7 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
   @Override
   public void stop(UUID writer) {
     if (has(RevocationsTable.DEFINITION)) {
-      var unused = execute.apply(RevocationsTable.notice(settings, writer));
+      var _ = execute.apply(RevocationsTable.notice(settings, writer));
     }
   }
 }

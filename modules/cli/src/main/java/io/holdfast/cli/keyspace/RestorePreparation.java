@@ -101,7 +101,7 @@ public final class RestorePreparation {
 
   /** Lets {@link #describe} refuse a table with a view now, before the command locks the store. */
   private void requireDroppable(String table) {
-    var unused = describe(table);
+    var _ = describe(table);
   }
 
   private static String tableOf(String tableOrColumn) {

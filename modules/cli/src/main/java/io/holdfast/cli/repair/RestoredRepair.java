@@ -50,7 +50,7 @@ public final class RestoredRepair {
 
   /** Makes the feed skip these entries. */
   public static void voidEntries(WritingNode node, Set<LoggedBatch> entries) {
-    var unused = new VoidBatches(List.of(), entries).apply(node);
+    var _ = new VoidBatches(List.of(), entries).apply(node);
   }
 
   /** Shows the changes of the next round, and returns their summary. Throws if it is refused. */

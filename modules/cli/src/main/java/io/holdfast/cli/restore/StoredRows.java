@@ -40,7 +40,7 @@ record StoredRows(Reads reads) {
   }
 
   void forEach(String id, long from, long to, Consumer<EventRow> action) {
-    var unused =
+    var _ =
         allPass(
             id,
             from,

@@ -88,7 +88,7 @@ class KilledCassandraTest {
 
   private static void appendUntilDeath(
       Application node, String stream, AtomicInteger acknowledged, EmbeddedCassandra cassandra) {
-    var unused =
+    var _ =
         node.store()
             .append(AppendEventInput.of(stream, "Counted", "one"))
             .thenRun(() -> {

@@ -43,9 +43,12 @@ final class Scene {
 
   /** Cutting the relay makes the node reconnect, and look for its latest writes. */
   Application startBehind(TcpRelay relay) {
-    String address = "datastax-java-driver.basic.contact-points = [\"127.0.0.1:%s\"]";
+
     return Application.start(
-        ConfigFactory.parseString(address.formatted(relay.port())).withFallback(cassandra.config()),
+        ConfigFactory.parseString(
+                "datastax-java-driver.basic.contact-points = [\"127.0.0.1:%s\"]"
+                    .formatted(relay.port()))
+            .withFallback(cassandra.config()),
         tool.keyspace(),
         100_000);
   }

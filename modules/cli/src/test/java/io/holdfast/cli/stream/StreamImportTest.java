@@ -210,10 +210,15 @@ class StreamImportTest {
 
   /** The stored columns of each event, with its time and tags. */
   private List<String> stored(String id) {
-    String select =
-        "SELECT header, seq_nr, event_id, event_type, content_type, json, payload, metadata FROM %s.events WHERE persistence_id = ? AND partition_nr IN (0, 1, 2, 3, 4, 5, 6)";
+
     List<String> events = new ArrayList<>();
-    for (Row row : CASSANDRA.session().execute(select.formatted(tool.keyspace()), id)) {
+    for (Row row :
+        CASSANDRA
+            .session()
+            .execute(
+                "SELECT header, seq_nr, event_id, event_type, content_type, json, payload, metadata FROM %s.events WHERE persistence_id = ? AND partition_nr IN (0, 1, 2, 3, 4, 5, 6)"
+                    .formatted(tool.keyspace()),
+                id)) {
       EventHeader header = EventHeader.decode(requireNonNull(row.getByteBuffer(0)));
       events.add(
           header.timestampMillis()
@@ -344,9 +349,12 @@ class StreamImportTest {
     String export = export("Holed|1", "Holed|2");
     importing(0, lines(export, 1, 2));
     importing(0, lines(export, 3, 4));
-    String delete =
-        "DELETE FROM %s.events WHERE persistence_id = 'Holed|2' AND partition_nr = 0 AND seq_nr = 2";
-    CASSANDRA.session().execute(delete.formatted(tool.keyspace()));
+
+    CASSANDRA
+        .session()
+        .execute(
+            "DELETE FROM %s.events WHERE persistence_id = 'Holed|2' AND partition_nr = 0 AND seq_nr = 2"
+                .formatted(tool.keyspace()));
 
     assertThat(importing(0, lines(export, 5, 5))).contains("Imported 1 event");
     assertThat(tool.run("stream", "export", "Holed|2", "--from=5").out()).hasLineCount(1);

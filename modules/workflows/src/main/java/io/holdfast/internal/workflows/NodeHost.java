@@ -134,7 +134,7 @@ final class NodeHost implements Host {
 
   private <T> void attempt(
       Supplier<? extends CompletionStage<? extends T>> call, CompletableFuture<T> result) {
-    var unused =
+    var _ =
         StageFailures.<T>caught(call)
             .whenComplete((value, failure) -> {
               if (failure == null) {

@@ -49,6 +49,7 @@ public final class WriteSignals {
     return Stream.concat(some.stream(), others.stream()).toList();
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static @Nullable List<CompletableFuture<Void>> without(
       List<CompletableFuture<Void>> signals, CompletableFuture<Void> signal) {
     List<CompletableFuture<Void>> rest = signals.stream().filter(other -> other != signal).toList();

@@ -120,7 +120,7 @@ final class NodeSearch {
                     query(channel, PEERS),
                     (local, peers) -> collectAddresses(point, local, peers, found))
                 .whenComplete((done, failure) -> {
-                  var unused = channel.forceClose();
+                  var _ = channel.forceClose();
                 }))
         .exceptionallyAsync(
             failure -> {

@@ -155,7 +155,7 @@ final class RackPreference {
 
   private void race(Node local, Node rival) {
     CompletableFuture<Boolean> wins = new CompletableFuture<>();
-    var unused = wins.thenAccept(hasWon -> judge(local, hasWon));
+    var _ = wins.thenAccept(hasWon -> judge(local, hasWon));
     answers(local).thenAccept(wins::complete);
     answers(rival)
         .thenAccept(hasAnswered -> {

@@ -126,6 +126,7 @@ public final class DriverCheck {
   }
 
   /** A value that the application gave to the session's builder overrides the configuration. */
+  @SuppressWarnings("ReferenceEquality")
   private @Nullable String localDatacenter() {
     InternalDriverContext context = (InternalDriverContext) session.getContext();
     String name = settings.driverProfile();

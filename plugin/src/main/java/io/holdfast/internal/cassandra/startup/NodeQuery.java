@@ -86,7 +86,7 @@ public final class NodeQuery {
             AdminRequestHandler.query(channel, cql, timeout, ONE_PAGE, session.getName())
                 .start()
                 .whenComplete((rows, failure) -> {
-                  var unused = channel.forceClose();
+                  var _ = channel.forceClose();
                 }))
         .thenApply(rows -> StreamSupport.stream(rows.spliterator(), false).map(Cells::of).toList());
   }

@@ -74,7 +74,7 @@ public final class ErasureNotices {
   /** Reads the log's new entries in the background. After a failure, the next poll tries again. */
   void pollIfDue() {
     if (System.nanoTime() - polledNanos >= POLL_NANOS && isPolling.compareAndSet(false, true)) {
-      var unused =
+      var _ =
           completedFuture(log) // If the store throws, the stage fails.
               .thenCompose(ErasureLog::last)
               .thenCompose(this::followTo)

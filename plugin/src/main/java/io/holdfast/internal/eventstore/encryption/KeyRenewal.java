@@ -44,7 +44,7 @@ final class KeyRenewal {
       next = new Probe(new CompletableFuture<>(), System.nanoTime());
       probe = next;
     }
-    var unused =
+    var _ =
         Stages.limited(
                 PROBE_TIMEOUT,
                 completedFuture(cached).thenCompose(cipher::decrypt),

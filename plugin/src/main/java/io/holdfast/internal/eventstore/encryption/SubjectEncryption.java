@@ -49,7 +49,7 @@ public final class SubjectEncryption {
     this.redaction = redaction;
     this.keys = keys;
     this.limits = limits;
-    var unused = new SubjectSerializer(plain, subjectOf, Map.of()); // throws here, not at an append
+    var _ = new SubjectSerializer(plain, subjectOf, Map.of()); // throws here, not at an append
   }
 
   public SubjectKeys keys() {

@@ -116,7 +116,7 @@ public final class SubjectKeys {
       loading = new Known(new CompletableFuture<>(), now);
       known.put(subject, loading);
     }
-    var unused =
+    var _ =
         read(subject, expired)
             .whenComplete((key, failure) -> {
               if (failure != null || key.isEmpty()) {

@@ -109,7 +109,7 @@ public final class Imprint {
   /** Warns if the state was changed in place, once for each class of state. */
   void reportChanges() {
     if (isMutable && !inspector.hasReportedChange(rootClass())) {
-      var unused = findAndReportChanges();
+      var _ = findAndReportChanges();
     }
   }
 

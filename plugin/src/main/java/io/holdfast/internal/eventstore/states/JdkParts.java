@@ -194,15 +194,12 @@ final class JdkParts {
   }
 
   static Object readOnly(Object object) {
-    if (object instanceof NavigableMap<?, ?> map) {
-      return Collections.unmodifiableNavigableMap(map);
-    } else if (object instanceof Map<?, ?> map) {
-      return Collections.unmodifiableMap(map);
-    } else if (object instanceof NavigableSet<?> set) {
-      return Collections.unmodifiableNavigableSet(set);
-    }
-    return object instanceof Set<?> set
-        ? Collections.unmodifiableSet(set)
-        : Collections.unmodifiableList((List<?>) object);
+    return switch (object) {
+      case NavigableMap<?, ?> map -> Collections.unmodifiableNavigableMap(map);
+      case Map<?, ?> map -> Collections.unmodifiableMap(map);
+      case NavigableSet<?> set -> Collections.unmodifiableNavigableSet(set);
+      case Set<?> set -> Collections.unmodifiableSet(set);
+      default -> Collections.unmodifiableList((List<?>) object);
+    };
   }
 }

@@ -98,7 +98,7 @@ final class UndeclaredState<S> implements HeldState<S> {
     if (now.borrowed().isEmpty()) {
       return now.own().isMutable() ? now.own().copy(state, part -> true) : state;
     }
-    return constants.guarding(now.borrowed(), unused -> deepCopy(state));
+    return constants.guarding(now.borrowed(), _ -> deepCopy(state));
   }
 
   @Override

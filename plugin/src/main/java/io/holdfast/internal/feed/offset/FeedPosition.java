@@ -105,16 +105,15 @@ public final class FeedPosition extends FeedOffset {
   /** Converts an offset of Pekko to one of the feed. */
   public static FeedOffset convert(Offset offset) {
     requireNonNull(offset, "offset");
-    if (offset instanceof FeedOffset known) {
-      return known;
-    } else if (offset instanceof NoOffset$) {
-      return BEGINNING;
-    } else if (offset instanceof TimestampOffset time) {
-      return atTime(time.timestamp());
-    }
-    throw new IllegalArgumentException(
-        "offset %s (%s): the feed goes by FeedOffset, NoOffset and TimestampOffset. If a projection has stored this offset with another journal, remove it with ProjectionManagement.clearOffset, and wrap the source provider in SourceProviders.beginningAt, with the offset that 'holdfast import' has printed"
-            .formatted(offset, offset.getClass().getSimpleName()));
+    return switch (offset) {
+      case FeedOffset known -> known;
+      case NoOffset$ _ -> BEGINNING;
+      case TimestampOffset time -> atTime(time.timestamp());
+      default ->
+          throw new IllegalArgumentException(
+              "offset %s (%s): the feed goes by FeedOffset, NoOffset and TimestampOffset. If a projection has stored this offset with another journal, remove it with ProjectionManagement.clearOffset, and wrap the source provider in SourceProviders.beginningAt, with the offset that 'holdfast import' has printed"
+                  .formatted(offset, offset.getClass().getSimpleName()));
+    };
   }
 
   /** Casts an offset. All offsets are feed positions. */

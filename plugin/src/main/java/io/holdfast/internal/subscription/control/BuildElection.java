@@ -127,20 +127,19 @@ public final class BuildElection {
   private CompletionStage<Boolean> decide(
       Subscription row, Function<Evidence, Decision> rule, Evidence evidence) {
     Decision decision = rule.apply(evidence);
-    if (decision instanceof HostingRule.FindOut missing) {
-      return findOut(missing.fact(), local.storedBuild(row).orElseThrow(), evidence)
-          .thenCompose(more -> decide(row, rule, more));
-    } else if (decision instanceof HostingRule.Store store) {
-      return storeOwnBuild(row, store.phase());
-    } else if (decision instanceof HostingRule.GiveWay) {
-      // The start is complete. Poll at once, in case the other build has no nodes any more.
-      return follow(row).handle((done, failure) -> true);
-    } else if (decision instanceof HostingRule.Postpone postponed) {
-      return failedFuture(new IllegalStateException(postponed.reason()));
-    } else if (decision instanceof HostingRule.Refuse) {
-      return failedFuture(refusal(local.storedBuild(row).orElseThrow()));
-    }
-    return completedFuture(true); // The decision is Keep.
+    return switch (decision) {
+      case HostingRule.FindOut missing ->
+          findOut(missing.fact(), local.storedBuild(row).orElseThrow(), evidence)
+              .thenCompose(more -> decide(row, rule, more));
+      case HostingRule.Store store -> storeOwnBuild(row, store.phase());
+      case HostingRule.GiveWay _ ->
+          // The start is complete. Poll at once, in case the other build has no nodes any more.
+          follow(row).handle((done, failure) -> true);
+      case HostingRule.Postpone postponed ->
+          failedFuture(new IllegalStateException(postponed.reason()));
+      case HostingRule.Refuse _ -> failedFuture(refusal(local.storedBuild(row).orElseThrow()));
+      case HostingRule.Keep _ -> completedFuture(true);
+    };
   }
 
   private CompletionStage<Evidence> findOut(HostingRule.Fact fact, Stored stored, Evidence known) {

@@ -70,7 +70,7 @@ final class HandledCalls {
     FeedFilter filter = consumer.filter();
     this.storedFilter = TypeSelection.of(consumer.store().typeChanges(), filter).stored(filter);
     this.actor = actor;
-    var unused = ended.thenRun(() -> waiting.forEach(Runnable::run));
+    var _ = ended.thenRun(() -> waiting.forEach(Runnable::run));
   }
 
   /** This node has reset the subscription. Later calls wait until events are handled again. */
@@ -186,7 +186,7 @@ final class HandledCalls {
       CompletableFuture<Void> result) {
     Clocks.Moment began = clocks.now();
     CompletableFuture<Void> passed = new CompletableFuture<>();
-    var unused =
+    var _ =
         passed
             .thenCompose(done ->
                 deferred.await(
@@ -215,7 +215,7 @@ final class HandledCalls {
   /** The caller learns the result only when its call no longer counts against the limit. */
   private CompletionStage<Void> afterLeaving(CompletionStage<Void> result, Runnable failAsStopped) {
     CompletableFuture<Void> afterRemoval = new CompletableFuture<>();
-    var unused =
+    var _ =
         result.whenComplete((done, failure) -> {
           waiting.remove(failAsStopped);
           Stages.complete(afterRemoval, null, failure);

@@ -42,7 +42,8 @@ final class Replay {
   private static final ReplayedEvents STAYS = new ReplayedEvents(0, 0, 1);
   private static final Logger LOG = LoggerFactory.getLogger(ParkedEvents.class);
   private static final Comparator<ParkedEvent> IN_STREAM =
-      Comparator.comparing(ParkedEvent::version).thenComparing(event -> event.part().orElse(-1));
+      Comparator.comparingLong(ParkedEvent::version)
+          .thenComparingInt(event -> event.part().orElse(-1));
 
   private final LocalSubscription local;
   private final Subscription definition;

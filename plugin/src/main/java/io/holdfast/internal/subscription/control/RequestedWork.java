@@ -37,19 +37,17 @@ record RequestedWork(LocalSubscription local, Predicate<Subscription> hasInterru
 
   @Override
   public CompletionStage<?> carryOut(Request request) {
-    if (request instanceof Request.Replay replay) {
-      return local
-          .read()
-          .thenCompose(definition -> replay.events().read(local.parked(definition)))
-          .thenCompose(new ParkedEvents(local)::replay);
-    } else if (request instanceof Request.Skip skip) {
-      return skip(skip.instance());
-    } else if (request instanceof Request.Rebuild rebuild) {
-      return rebuild(rebuild);
-    } else if (request instanceof Request.Acknowledge asked) {
-      return completedFuture(upToDate(asked));
-    }
-    return local.progress().beforeResume();
+    return switch (request) {
+      case Request.Replay replay ->
+          local
+              .read()
+              .thenCompose(definition -> replay.events().read(local.parked(definition)))
+              .thenCompose(new ParkedEvents(local)::replay);
+      case Request.Skip skip -> skip(skip.instance());
+      case Request.Rebuild rebuild -> rebuild(rebuild);
+      case Request.Acknowledge asked -> completedFuture(upToDate(asked));
+      default -> local.progress().beforeResume();
+    };
   }
 
   /** The definition has announced the request, so it includes the sender's earlier change. */

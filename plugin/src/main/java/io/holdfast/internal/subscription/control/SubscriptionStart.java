@@ -176,7 +176,7 @@ final class SubscriptionStart {
       LOG.info("Subscription '{}' is started", consumer.name());
     }
     started.complete(running);
-    var unused =
+    var _ =
         stopAsked
             .thenAccept(
                 why -> LOG.info("Subscription '{}' stops on this node: {}", consumer.name(), why))

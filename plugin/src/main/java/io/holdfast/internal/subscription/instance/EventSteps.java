@@ -318,18 +318,19 @@ final class EventSteps {
       List<Delivery> event,
       Effect.Offer offer,
       Optional<Receipt> receipt) {
-    if (decision instanceof WaitRule.Park park) {
-      return completedFuture(mustPark(event, park.reason()));
-    } else if (decision instanceof WaitRule.Hold hold) {
-      return completedFuture(refused(event, hold.cause()));
-    } else if (decision instanceof WaitRule.ReplayFirst due) {
-      replayUnlessBusy(
-          () -> rows.ofStream(due.first().streamId(), due.first().version(), Long.MAX_VALUE));
-      return completedFuture(refused(event, "the parked events of its stream are replayed first"));
-    }
-    return skipped.isPresent()
-        ? completedFuture(skip(event, skipped.get(), offer.failures()))
-        : handle(event, offer, receipt);
+    return switch (decision) {
+      case WaitRule.Park park -> completedFuture(mustPark(event, park.reason()));
+      case WaitRule.Hold hold -> completedFuture(refused(event, hold.cause()));
+      case WaitRule.ReplayFirst due -> {
+        replayUnlessBusy(
+            () -> rows.ofStream(due.first().streamId(), due.first().version(), Long.MAX_VALUE));
+        yield completedFuture(refused(event, "the parked events of its stream are replayed first"));
+      }
+      default ->
+          skipped.isPresent()
+              ? completedFuture(skip(event, skipped.get(), offer.failures()))
+              : handle(event, offer, receipt);
+    };
   }
 
   /**

@@ -167,32 +167,33 @@ record InstanceMachine(
     }
 
     Transition apply(InstanceInput input) {
-      if (input instanceof Signal signal) {
-        signalled(signal);
-      } else if (input instanceof InstanceInput.Defined defined) {
-        desiredRead(defined.desired());
-      } else if (input instanceof InstanceInput.Retrying retrying) {
-        recordRetried(retrying.event());
-      } else if (input instanceof InstanceInput.Delivered delivered) {
-        changeBacklog(empty -> Backlog.of(delivered.deliveries()));
-      } else if (input instanceof InstanceInput.FeedWaits waits) {
-        heldUp(waits);
-      } else if (input instanceof InstanceInput.FeedEnded ended) {
-        closeFeed();
-        reading = new Broken(ended.error());
-      } else if (input instanceof InstanceInput.NothingBetween gap) {
-        skipIfStillIdle(gap);
-      } else if (input instanceof InstanceInput.Reported reported) {
-        reports = isLast(reported.report()) ? ReportSchedule.OFF : ReportSchedule.written(reported);
-      } else if (input instanceof InstanceInput.NotReported failed && isLast(failed.report())) {
-        reports = ReportSchedule.OFF; // The last report is not retried.
-      } else if (input instanceof InstanceInput.NotReported failed) {
-        effects.add(new Effect.Warn("store its offset", failed.error()));
-        reports = reports.failed(settings, effects::add);
-      } else { // All other inputs are results of the step in flight, as some signals are.
-        Busy busy = (Busy) phase;
-        phase = new Idle();
-        completed(busy, input);
+      switch (input) {
+        case Signal signal -> signalled(signal);
+        case InstanceInput.Defined defined -> desiredRead(defined.desired());
+        case InstanceInput.Retrying retrying -> recordRetried(retrying.event());
+        case InstanceInput.Delivered delivered ->
+            changeBacklog(empty -> Backlog.of(delivered.deliveries()));
+        case InstanceInput.FeedWaits waits -> heldUp(waits);
+        case InstanceInput.FeedEnded ended -> {
+          closeFeed();
+          reading = new Broken(ended.error());
+        }
+        case InstanceInput.NothingBetween gap -> skipIfStillIdle(gap);
+        case InstanceInput.Reported reported ->
+            reports =
+                isLast(reported.report()) ? ReportSchedule.OFF : ReportSchedule.written(reported);
+        case InstanceInput.NotReported failed when isLast(failed.report()) ->
+            // The last report is not retried.
+            reports = ReportSchedule.OFF;
+        case InstanceInput.NotReported failed -> {
+          effects.add(new Effect.Warn("store its offset", failed.error()));
+          reports = reports.failed(settings, effects::add);
+        }
+        default -> { // All other inputs are results of the step in flight, as some signals are.
+          Busy busy = (Busy) phase;
+          phase = new Idle();
+          completed(busy, input);
+        }
       }
       proceed();
       if (!(phase instanceof Ended)) {
@@ -349,20 +350,15 @@ record InstanceMachine(
     }
 
     private void completed(Busy busy, InstanceInput result) {
-      if (result instanceof InstanceInput.Taken taken) {
-        taken(taken);
-      } else if (result instanceof InstanceInput.Opened opened) {
-        opened(opened.offset());
-      } else if (result instanceof InstanceInput.Passed passed) {
-        passed(passed, Duration.between(busy.beganAt(), now));
-      } else if (result instanceof InstanceInput.MustPark parking) {
-        changeBacklog(backlog -> backlog.parking(parking));
-      } else if (result instanceof InstanceInput.Refused refused) {
-        refused(refused);
-      } else if (result instanceof InstanceInput.MovedOn moved) {
-        progress = progress.at(progress.generation(), moved.offset());
-      } else {
-        stepFailed(busy.step(), ((InstanceInput.Failed) result).error());
+      switch (result) {
+        case InstanceInput.Taken taken -> taken(taken);
+        case InstanceInput.Opened opened -> opened(opened.offset());
+        case InstanceInput.Passed passed -> passed(passed, Duration.between(busy.beganAt(), now));
+        case InstanceInput.MustPark parking -> changeBacklog(backlog -> backlog.parking(parking));
+        case InstanceInput.Refused refused -> refused(refused);
+        case InstanceInput.MovedOn moved ->
+            progress = progress.at(progress.generation(), moved.offset());
+        default -> stepFailed(busy.step(), ((InstanceInput.Failed) result).error());
       }
     }
 

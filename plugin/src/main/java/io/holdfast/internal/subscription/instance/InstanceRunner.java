@@ -155,7 +155,7 @@ public final class InstanceRunner implements InstanceControl {
   public CompletionStage<Delivery> skip() {
     CompletableFuture<Delivery> result = new CompletableFuture<>();
     // The loop of an instance that has ended runs nothing.
-    var unused =
+    var _ =
         closed.thenRun(() ->
             result.completeExceptionally(
                 new UnavailableException(
@@ -287,38 +287,38 @@ public final class InstanceRunner implements InstanceControl {
   }
 
   private void carryOut(Effect effect) {
-    if (effect instanceof Effect.Step step) {
-      // In a stage, so that an exception of the step itself is a failure, too.
-      loop.whenComplete(
-          completedFuture(step).thenCompose(this::runStep),
-          (result, failure) -> acceptResult(result, failure, InstanceInput.Failed::new));
-    } else if (effect instanceof Effect.Announce announce) {
-      InstanceInput.Passed passed = announce.passed();
-      passed.events().forEach(part -> questions.passed(part, passed.isParked()));
-    } else if (effect instanceof Effect.Demand) {
-      requireNonNull(feed).demand.complete(null);
-    } else if (effect instanceof Effect.Follow follow) {
-      follow(follow);
-    } else if (effect instanceof Effect.Unfollow) {
-      unfollow();
-    } else if (effect instanceof Effect.Wake wake) {
-      EventLoop.Timer timer = loop.after(wake.delay(), () -> accept(wake.signal()));
-      Optional.ofNullable(timers.put(wake.signal(), timer)).ifPresent(EventLoop.Timer::cancel);
-    } else if (effect instanceof Effect.Report report) {
-      report(report);
-    } else if (effect instanceof Effect.Beat beat) {
-      beat(beat);
-    } else if (effect instanceof Effect.Seek seek) {
-      seek(seek);
-    } else if (effect instanceof Effect.SuspendAnswers) {
-      questions.suspendAnswers(); // A reset or restore may have undone events.
-    } else if (effect instanceof Effect.ResumeAnswers) {
-      questions.begin(); // The instance knows its offset again.
-    } else if (effect instanceof Effect.Warn warning) {
-      watch.warnOfRetry(warning.operation(), warning.error(), loop.now());
-    } else {
-      close();
-      onEnd.accept(((Effect.End) effect).isReplaced());
+    switch (effect) {
+      case Effect.Step step ->
+          // In a stage, so that an exception of the step itself is a failure, too.
+          loop.whenComplete(
+              completedFuture(step).thenCompose(this::runStep),
+              (result, failure) -> acceptResult(result, failure, InstanceInput.Failed::new));
+      case Effect.Announce announce -> {
+        InstanceInput.Passed passed = announce.passed();
+        passed.events().forEach(part -> questions.passed(part, passed.isParked()));
+      }
+      case Effect.Demand _ -> requireNonNull(feed).demand.complete(null);
+      case Effect.Follow follow -> follow(follow);
+      case Effect.Unfollow _ -> unfollow();
+      case Effect.Wake wake -> {
+        EventLoop.Timer timer = loop.after(wake.delay(), () -> accept(wake.signal()));
+        Optional.ofNullable(timers.put(wake.signal(), timer)).ifPresent(EventLoop.Timer::cancel);
+      }
+      case Effect.Report report -> report(report);
+      case Effect.Beat beat -> beat(beat);
+      case Effect.Seek seek -> seek(seek);
+      case Effect.SuspendAnswers _ ->
+          // A reset or restore may have undone events.
+          questions.suspendAnswers();
+      case Effect.ResumeAnswers _ ->
+          // The instance knows its offset again.
+          questions.begin();
+      case Effect.Warn warning ->
+          watch.warnOfRetry(warning.operation(), warning.error(), loop.now());
+      case Effect.End end -> {
+        close();
+        onEnd.accept(end.isReplaced());
+      }
     }
   }
 

@@ -108,7 +108,7 @@ final class PositionSteps {
         && !Objects.equals(reached, savedOffset)
         && skippedPolls++ >= parked / STREAMS_PER_SKIP) {
       skippedPolls = 0;
-      var unused = save(reached);
+      var _ = save(reached);
     }
   }
 

@@ -143,8 +143,8 @@ public record SubscriptionChanges(SubscriptionStore store, Clocks clocks, String
       ParkedRows rows, List<ParkedEvent> events, DiscardMeaning meaning) {
     List<ParkedEvent> backwards = new ArrayList<>(events);
     backwards.sort(
-        Comparator.comparing(ParkedEvent::version)
-            .thenComparing(event -> event.part().orElse(-1))
+        Comparator.comparingLong(ParkedEvent::version)
+            .thenComparingInt(event -> event.part().orElse(-1))
             .reversed());
     return Stages.oneByOne(backwards, event -> new Resolutions(rows).discard(event, meaning));
   }

@@ -71,7 +71,7 @@ final class LateEffects {
             .filter(Objects::nonNull)
             .distinct()
             .toList();
-    var unused = checkInTurn(subjects, checks::add);
+    var _ = checkInTurn(subjects, checks::add);
   }
 
   /**

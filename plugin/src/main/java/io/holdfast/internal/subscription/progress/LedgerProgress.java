@@ -175,10 +175,8 @@ final class LedgerProgress implements ProgressStore {
             });
       }
 
-      /**
-       * After a return to service, the tables may have events that the store has lost. One instance
-       * rebuilds, and the others notice. The offset of any other store stays an error.
-       */
+      // After a return to service, the tables may have events that the store has lost. One instance
+      // rebuilds, and the others notice. The offset of any other store stays an error.
       private CompletionStage<Contents> rebuildIfReturned(Contents contents) {
         if (instance != 0 || definition.paused()) {
           return completedFuture(contents);

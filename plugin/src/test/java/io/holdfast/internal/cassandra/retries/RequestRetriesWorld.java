@@ -110,7 +110,7 @@ final class RequestRetriesWorld implements RequestRetries.Driver {
                 bug == Bug.CONDITION_FORGOTTEN ? Sent.PLAIN : kind.sent,
                 bug == Bug.EVERYTHING_REPEATED ? RetryRule.REPEATABLE : kind.rule)
             .toCompletableFuture();
-    var unused = result.whenComplete(this::judge);
+    var _ = result.whenComplete(this::judge);
   }
 
   private static CassandraSettings settings(String section) {
@@ -120,6 +120,7 @@ final class RequestRetriesWorld implements RequestRetries.Driver {
         "holdfast");
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static Node node(String name) {
     return (Node)
         Proxy.newProxyInstance(

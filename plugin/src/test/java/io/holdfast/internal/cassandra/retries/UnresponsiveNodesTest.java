@@ -68,7 +68,7 @@ class UnresponsiveNodesTest implements RequestRetries.Driver {
   private void run(long millis) {
     for (long i = 0; i < millis; i++) {
       if (nowMillis % 10 == 0) {
-        var unused = attempts.send(WRITE, Sent.PLAIN, RetryRule.REPEATABLE);
+        var _ = attempts.send(WRITE, Sent.PLAIN, RetryRule.REPEATABLE);
       }
       Optional.ofNullable(moments.remove(++nowMillis)).ifPresent(due -> due.complete(null));
     }

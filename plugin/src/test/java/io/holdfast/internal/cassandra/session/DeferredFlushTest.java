@@ -58,22 +58,22 @@ class DeferredFlushTest {
   @BeforeEach
   void connect() throws InterruptedException {
     channel.pipeline().addLast(new Wire());
-    var unused = loop.register(channel).sync();
+    var _ = loop.register(channel).sync();
   }
 
   @AfterEach
   void close() {
-    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
   private void send(String request) {
-    var unused = coalescer.writeAndFlush(channel, request);
+    var _ = coalescer.writeAndFlush(channel, request);
   }
 
   /** Gives the connection's thread the chance to send the request alone. */
   private void sendSlowly(String request) {
     send(request);
-    var unused = loop.submit(() -> {}).syncUninterruptibly();
+    var _ = loop.submit(() -> {}).syncUninterruptibly();
   }
 
   @Test
@@ -109,7 +109,7 @@ class DeferredFlushTest {
 
   @Test
   void aRequestOnAClosedSessionFails() throws InterruptedException {
-    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+    var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
 
     assertThat(DeferredActions.getAndRun(() -> coalescer.writeAndFlush(channel, "late")).cause())
         .isNotNull();

@@ -6,7 +6,7 @@ import static org.agrona.UnsafeAccess.UNSAFE;
 import java.lang.reflect.Field;
 
 /** A call that is deprecated from Java 18 on. */
-@SuppressWarnings("deprecation")
+@SuppressWarnings("removal")
 public final class FieldOffsets {
   private FieldOffsets() {}
 

@@ -503,7 +503,7 @@ final class ModelDatabase {
     @Override
     public CompletionStage<Contents> read() {
       if (bug == PlantedBug.REPAIRS_WHILE_READING && wasRestored) {
-        var unused = change(0, draft -> {});
+        var _ = change(0, draft -> {});
       }
       return machine.request(ModelDatabase.this::contents);
     }

@@ -262,7 +262,7 @@ final class ModelRows {
       values[2] =
           Collections.max(
               InstanceSlices.offsets((FeedOffset) values[2]),
-              Comparator.comparing(ModelLog::position));
+              Comparator.comparingLong(ModelLog::position));
     }
   }
 

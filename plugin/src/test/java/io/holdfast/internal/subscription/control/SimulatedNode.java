@@ -151,7 +151,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
   }
 
   void start() {
-    var unused =
+    var _ =
         new Retrying(machine.clocks, Backoff.ofMillis(200, 2_000))
             .run(succession::start, (failures, failure) -> true)
             .thenRun(() -> hosting = new Hosting(local, machine, this, succession, this));
@@ -174,7 +174,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
           machine.kill();
           remove();
         };
-    var unused =
+    var _ =
         local
             .close()
             .thenCombine(succession.leave(), (closed, left) -> true)

@@ -60,7 +60,7 @@ final class SimulatedOperator implements LedgerRows {
     for (int calls = 0; calls < MAX_CALLS && world.violation().isEmpty(); calls++) {
       meanwhile.run();
       World.Machine twin = world.new Machine();
-      var unused = call(twin, names -> names.rename(old, NEW_NAME));
+      var _ = call(twin, names -> names.rename(old, NEW_NAME));
       int frozenUntil = 1_500 + world.random.nextInt(20_000);
       world.outside.later(world.random.nextInt(1_500), twin::freeze);
       world.outside.later(frozenUntil, world.oneIn(2) ? twin::kill : twin::thaw);
@@ -94,7 +94,7 @@ final class SimulatedOperator implements LedgerRows {
     SubscriptionStore store = rows.rows;
     boolean isAlone = renamingUntil < world.millis();
     World.Machine slow = world.new Machine();
-    var unused = call(slow, names -> names.delete(name));
+    var _ = call(slow, names -> names.delete(name));
     world.run(10_000, this::isRetired);
     world.run(world.random.nextInt(1_000));
     slow.freeze();

@@ -126,7 +126,7 @@ final class MemoryStore {
 
   private <T> CompletionStage<T> answer(Operation operation, Supplier<T> effect) {
     if (lost.remove(operation)) {
-      T unused = effect.get();
+      var _ = effect.get();
       return CompletableFuture.failedFuture(new TimeoutException("no answer"));
     }
     CompletableFuture<Void> answered = late.remove(operation);

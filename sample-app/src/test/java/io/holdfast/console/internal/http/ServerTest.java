@@ -25,7 +25,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
@@ -511,7 +510,7 @@ class ServerTest {
     EventStreams streams = new EventStreams(settings);
     HttpRequest request = HttpRequest.GET("/streams/a/events");
     // This one is never sent.
-    Source<Integer, NotUsed> unused = streams.limited(request, Source.single(1));
+    var _ = streams.limited(request, Source.single(1));
     for (int i = 0; i < 10; i++) {
       await()
           .ignoreExceptionsInstanceOf(Problem.class)

@@ -54,7 +54,7 @@ final class Times {
         throw new DateTimeException(second);
       }
       if (isRfc3339) {
-        var unused = ZoneOffset.of(parts.group(8).replace('z', 'Z')); // checks its range
+        var _ = ZoneOffset.of(parts.group(8).replace('z', 'Z')); // checks its range
         return time;
       }
       String local = minute + ":" + second + (parts.group(7) == null ? "" : "." + parts.group(7));

@@ -166,20 +166,23 @@ public final class Json {
 
   /** A payload or an entry of metadata as a tree, with the sign of -0.0. */
   public static JsonNode toTree(@Nullable Object value) {
-    if (value instanceof JsonNode json) {
-      return json;
-    } else if (value instanceof List<?> list) {
-      ArrayNode array = NODES.arrayNode();
-      for (Object element : list) {
-        array.add(toTree(element));
+    return switch (value) {
+      case JsonNode json -> json;
+      case List<?> list -> {
+        ArrayNode array = NODES.arrayNode();
+        for (Object element : list) {
+          array.add(toTree(element));
+        }
+        yield array;
       }
-      return array;
-    } else if (value instanceof Map<?, ?> map) {
-      ObjectNode object = NODES.objectNode();
-      map.forEach((name, member) -> object.set(String.valueOf(name), toTree(member)));
-      return object;
-    }
-    return value instanceof Double number ? NODES.numberNode(number) : MAPPER.valueToTree(value);
+      case Map<?, ?> map -> {
+        ObjectNode object = NODES.objectNode();
+        map.forEach((name, member) -> object.set(String.valueOf(name), toTree(member)));
+        yield object;
+      }
+      case Double number -> NODES.numberNode(number);
+      case null, default -> MAPPER.valueToTree(value);
+    };
   }
 
   /** Says what is wrong with JSON, in words that mean something to its sender. */

@@ -84,6 +84,6 @@ public record ConsoleServer(ServerBinding binding, URI link) implements AutoClos
 
   @Override
   public void close() {
-    var unused = binding.terminate(LAST_REQUESTS);
+    var _ = binding.terminate(LAST_REQUESTS);
   }
 }

@@ -54,7 +54,7 @@ public final class Loop {
     do {
       last = StageFailures.caught(step);
     } while (last.isDone() && !last.isCompletedExceptionally() && last.getNow(false));
-    var unused =
+    var _ =
         last.whenComplete((goesOn, failure) -> {
           if (failure != null) {
             end.completeExceptionally(failure);

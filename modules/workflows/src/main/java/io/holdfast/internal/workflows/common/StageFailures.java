@@ -62,7 +62,7 @@ public final class StageFailures {
   /** For the public API, whose stages fail with the exception itself. */
   public static <T> CompletionStage<T> unwrapped(Supplier<CompletionStage<T>> call) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    var unused =
+    var _ =
         StageFailures.<T>caught(call)
             .handle((value, failure) ->
                 failure == null
@@ -140,7 +140,7 @@ public final class StageFailures {
 
   private static boolean hasSubjects(EventStore store) {
     try {
-      var unused = store.subjects();
+      var _ = store.subjects();
       return true;
     } catch (IllegalStateException none) {
       return false;

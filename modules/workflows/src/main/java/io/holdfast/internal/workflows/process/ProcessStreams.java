@@ -104,7 +104,7 @@ public final class ProcessStreams {
     this.processes = serviceOf(definition, streams, targets);
     for (Class<?> type : definition.commandTypes()) {
       // Joining two placeholders throws if their services cannot share a transaction.
-      var unused =
+      var _ =
           inTransaction(Answer.dropping("any", ""))
               .and(targets.serviceFor(type).command("any", type));
     }

@@ -126,7 +126,7 @@ public final class Routing {
     char separator = streamId.contains("|") ? '|' : '-';
     return entityTypes.stream()
         .filter(type -> streamId.startsWith(type + separator))
-        .max(Comparator.comparing(String::length));
+        .max(Comparator.comparingInt(String::length));
   }
 
   /** {@code 17} for {@code Order|17}, but the whole id for {@code Order-17}. */

@@ -48,6 +48,6 @@ public final class Targets {
           "a %s is sent to an empty id; give the id of its entity"
               .formatted(command.getClass().getName()));
     }
-    var unused = serviceFor(command.getClass()).command(target, command);
+    var _ = serviceFor(command.getClass()).command(target, command);
   }
 }

@@ -37,7 +37,7 @@ final class SharedTurns {
       isFirst = turn.calls++ == 0;
     }
     if (isFirst) {
-      var unused =
+      var _ =
           limit.run(
               "",
               () -> {

@@ -139,7 +139,7 @@ public final class DeadlineThread {
   @SuppressWarnings("try") // The resource only has to exist.
   private boolean runAndCleanUp() throws InterruptedException {
     SharedKillSwitch feedEnd = KillSwitches.shared(name);
-    try (var unused = FormerElection.win(system, wheel.store(), name)) {
+    try (var _ = FormerElection.win(system, wheel.store(), name)) {
       runWhileHosting(feedEnd);
       return false; // Stopped, or the instance has moved.
     } catch (RuntimeException | Error failure) {
@@ -260,6 +260,6 @@ public final class DeadlineThread {
       seenWaiters.forEach(waiter -> waiter.complete(null));
       seenWaiters.clear();
     }
-    var unused = signals.tryAcquire(CLOCK_POLL_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = signals.tryAcquire(CLOCK_POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

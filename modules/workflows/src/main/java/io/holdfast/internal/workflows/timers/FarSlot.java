@@ -78,7 +78,7 @@ final class FarSlot {
     if (earliest != null && seenVersion - snapshotVersion >= TimingWheel.PAGE && !isMoving) {
       snapshotVersion = seenVersion;
       // A snapshot is only a copy, so it may fail.
-      var unused =
+      var _ =
           wheel
               .store()
               .saveSnapshot(

@@ -117,7 +117,7 @@ public final class Firings {
       return false;
     }
     inFlight++;
-    var unused =
+    var _ =
         StageFailures.<Boolean>caught(
                 () -> target.fire(taken.deadline(), watermark.horizonOf(taken.deadline())))
             .whenComplete((isDone, failure) -> {

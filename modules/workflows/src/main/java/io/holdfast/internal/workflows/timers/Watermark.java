@@ -92,7 +92,7 @@ public final class Watermark {
         StageFailures.caught(host::awaitPassed)
             .thenCompose(unhandled -> assign(nowMillis, unhandled));
     pending.add(ended);
-    var unused =
+    var _ =
         ended.whenComplete((done, thrown) -> {
           failure =
               Optional.ofNullable(thrown).map(StageFailures::unwrap).map(Throwable::getMessage);
