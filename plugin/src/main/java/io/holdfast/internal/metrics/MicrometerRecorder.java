@@ -39,6 +39,7 @@ public final class MicrometerRecorder implements Recorder {
 
   private final MeterRegistry registry;
   private final Map<Kind, Timer> timers = new ConcurrentHashMap<>();
+  private final Set<TimedOperation> withPercentiles = ConcurrentHashMap.newKeySet();
   private final Map<Quantity, LongConsumer> amounts = new ConcurrentHashMap<>();
   private final Map<Problem, Counter> problems = new ConcurrentHashMap<>();
 
@@ -70,21 +71,29 @@ public final class MicrometerRecorder implements Recorder {
           .publishPercentileHistogram()
           .register(registry);
     }
-    return WITH_HISTOGRAM.contains(operation) ? withHistogram(builder) : builder.register(registry);
+    return WITH_HISTOGRAM.contains(operation)
+        ? withHistogram(operation, builder)
+        : builder.register(registry);
   }
 
   /**
    * A timer in Prometheus has either buckets or client-side percentiles. If the application has
-   * configured the latter, it keeps them. Only the registered timer shows that configuration.
+   * configured the latter, it keeps them. Only the registered timer shows that configuration. The
+   * first outcome decides for the others, because all timers of a name must be of one kind.
    */
-  private Timer withHistogram(Timer.Builder builder) {
+  private Timer withHistogram(TimedOperation operation, Timer.Builder builder) {
+    if (withPercentiles.contains(operation)) {
+      return builder.publishPercentileHistogram(false).register(registry);
+    }
     List<Meter> before = registry.getMeters();
     Timer timer = builder.publishPercentileHistogram().register(registry);
-    // Another actor system may be using a timer that was there before.
-    if (timer.takeSnapshot().percentileValues().length == 0 || before.contains(timer)) {
+    if (timer.takeSnapshot().percentileValues().length == 0) {
       return timer;
     }
-    registry.remove(timer);
+    withPercentiles.add(operation);
+    if (!before.contains(timer)) { // Otherwise, another actor system may be using it.
+      registry.remove(timer);
+    }
     return builder.publishPercentileHistogram(false).register(registry);
   }
 

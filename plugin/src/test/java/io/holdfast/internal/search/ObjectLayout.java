@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.search;
 
-import static io.holdfast.internal.search.compat.FieldOffsets.offset;
-import static org.agrona.UnsafeAccess.UNSAFE;
+import static io.holdfast.internal.search.compat.RawMemory.offset;
 
+import io.holdfast.internal.search.compat.RawMemory;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -23,10 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Where the objects of one class keep what can change, for the {@link UndoLog}. It gives offsets in
  * memory, because reflection is too slow to gain anything over repeating the steps.
  */
-@SuppressWarnings("removal") // Unsafe
 final class ObjectLayout {
-  private static final long FIRST_ELEMENT = UNSAFE.arrayBaseOffset(Object[].class);
-  private static final long ELEMENT_BYTES = UNSAFE.arrayIndexScale(Object[].class);
+  private static final long FIRST_ELEMENT = RawMemory.arrayBaseOffset(Object[].class);
+  private static final long ELEMENT_BYTES = RawMemory.arrayIndexScale(Object[].class);
 
   /** These never change, except for caches. */
   private static final Set<Class<?>> VALUES =
@@ -56,7 +55,7 @@ final class ObjectLayout {
           finalReferences.add(reader(field));
         }
       } else if (held.isPrimitive()) {
-        cover(offset(field), UNSAFE.arrayIndexScale(held.arrayType()), words);
+        cover(offset(field), RawMemory.arrayIndexScale(held.arrayType()), words);
       } else {
         references.add(offset(field));
       }
@@ -92,8 +91,8 @@ final class ObjectLayout {
       action.accept(offset);
     }
     if (type.isArray() && type.componentType().isPrimitive()) {
-      long bytes = (long) Array.getLength(object) * UNSAFE.arrayIndexScale(type);
-      cover(UNSAFE.arrayBaseOffset(type), bytes, action);
+      long bytes = (long) Array.getLength(object) * RawMemory.arrayIndexScale(type);
+      cover(RawMemory.arrayBaseOffset(type), bytes, action);
     }
   }
 
@@ -134,7 +133,7 @@ final class ObjectLayout {
       return owner -> read(field, owner);
     }
     long offset = offset(field);
-    return owner -> UNSAFE.getObject(owner, offset);
+    return owner -> RawMemory.getObject(owner, offset);
   }
 
   private static @Nullable Object read(Field field, @Nullable Object owner) {

@@ -2,8 +2,8 @@
 package io.holdfast.internal.search;
 
 import static java.util.Objects.requireNonNull;
-import static org.agrona.UnsafeAccess.UNSAFE;
 
+import io.holdfast.internal.search.compat.RawMemory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * Fields and array elements, each with a saved value. A search compares some thousand of them after
  * each step, so they stand in flat arrays.
  */
-@SuppressWarnings("removal") // Unsafe
 abstract sealed class Slots {
   private static final int FIRST_CAPACITY = 1024;
 
@@ -88,7 +87,7 @@ abstract sealed class Slots {
       int[] offsets = this.offsets;
       @Nullable Object[] saved = this.saved;
       for (int slot = from, end = size; slot < end; slot++) {
-        if (UNSAFE.getObject(requireNonNull(owners[slot]), offsets[slot]) != saved[slot]) {
+        if (RawMemory.getObject(requireNonNull(owners[slot]), offsets[slot]) != saved[slot]) {
           return slot;
         }
       }
@@ -97,13 +96,13 @@ abstract sealed class Slots {
 
     @Override
     void save(int slot) {
-      saved[slot] = UNSAFE.getObject(owner(slot), offsets[slot]);
+      saved[slot] = RawMemory.getObject(owner(slot), offsets[slot]);
       onSaved.accept(saved[slot]);
     }
 
     @Override
     void restore(int slot) {
-      UNSAFE.putObject(owner(slot), offsets[slot], saved[slot]);
+      RawMemory.putObject(owner(slot), offsets[slot], saved[slot]);
     }
 
     @Override
@@ -128,7 +127,7 @@ abstract sealed class Slots {
       int[] offsets = this.offsets;
       int[] saved = this.saved;
       for (int slot = from, end = size; slot < end; slot++) {
-        if (UNSAFE.getInt(requireNonNull(owners[slot]), offsets[slot]) != saved[slot]) {
+        if (RawMemory.getInt(requireNonNull(owners[slot]), offsets[slot]) != saved[slot]) {
           return slot;
         }
       }
@@ -137,12 +136,12 @@ abstract sealed class Slots {
 
     @Override
     void save(int slot) {
-      saved[slot] = UNSAFE.getInt(owner(slot), offsets[slot]);
+      saved[slot] = RawMemory.getInt(owner(slot), offsets[slot]);
     }
 
     @Override
     void restore(int slot) {
-      UNSAFE.putInt(owner(slot), offsets[slot], saved[slot]);
+      RawMemory.putInt(owner(slot), offsets[slot], saved[slot]);
     }
 
     @Override

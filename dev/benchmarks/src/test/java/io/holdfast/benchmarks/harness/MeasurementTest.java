@@ -8,6 +8,7 @@ import io.holdfast.benchmarks.load.ClosedLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -56,6 +57,8 @@ class MeasurementTest {
     AtomicIntegerArray sent = new AtomicIntegerArray(places);
     AtomicInteger placesThatSentAll = new AtomicInteger();
     Measurement.Recorder recorder = new Measurement.Recorder();
+    // The common pool would prefer the place that it has just answered, and starve the others.
+    Executor answers = task -> new Thread(task).start();
     Measurement measurement =
         ClosedLoop.measure(
             places,
@@ -66,7 +69,7 @@ class MeasurementTest {
                   && placesThatSentAll.incrementAndGet() == places) {
                 recorder.close();
               }
-              return CompletableFuture.runAsync(() -> underWay.decrementAndGet(place));
+              return CompletableFuture.runAsync(() -> underWay.decrementAndGet(place), answers);
             });
 
     assertThat(measurement.count()).isGreaterThanOrEqualTo(places * (requests - 1L));
