@@ -435,7 +435,7 @@ final class StreamRequests {
 
   /**
    * The Scala future is not converted to a stage. Scala's converters run each callback on a pool,
-   * which starts a new thread for each callback on a small machine.
+   * which has a single thread on a small machine.
    */
   private <M> Future<Object> ask(
       RecipientRef<M> actor, Function<ActorRef<Object>, M> message, Duration timeout) {

@@ -2,9 +2,8 @@
 package io.holdfast.sample.common;
 
 /**
- * Java's common pool of threads. With one or two processors, Java does not use it for asynchronous
- * callbacks, and starts a thread for each of them. All callbacks of the stages that Pekko returns
- * are asynchronous, so most requests would start a thread.
+ * Java's common pool of threads. With one or two processors, it has a single thread. All callbacks of
+ * the stages that Pekko returns run there, so a slow one would hold up most requests.
  */
 public final class CommonPool {
   private static final String PARALLELISM = "java.util.concurrent.ForkJoinPool.common.parallelism";
@@ -13,7 +12,7 @@ public final class CommonPool {
   private CommonPool() {}
 
   /**
-   * Makes the pool large enough to be used, unless its size is configured. Call it first in {@code
+   * Gives the pool a second thread, unless its size is configured. Call it first in {@code
    * main}: the size is fixed when the pool is first used.
    */
   public static void enable() {

@@ -138,7 +138,7 @@ final class Applications implements AutoCloseable {
               // In this order, there is no moment in which all seem to be of use.
               replace(process);
               running.remove(process);
-            });
+            }, task -> Thread.ofPlatform().daemon().start(task)); // It blocks.
     return process;
   }
 
