@@ -112,6 +112,8 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <configuration>
+          <!-- The tests look here, whichever profile is active. -->
+          <outputDirectory>${project.basedir}/target</outputDirectory>
           <pomElements>
             <dependencies>remove</dependencies>
             <dependencyManagement>extended_interpolate</dependencyManagement>

@@ -88,7 +88,7 @@ public final class MariaDb implements AutoCloseable {
 
   /** The JDBC URL of a database, which the first connection creates. */
   public String url(String database) {
-    return "jdbc:mariadb://127.0.0.1:%s/%s?user=test&password=%s&createDatabaseIfNotExist=true"
+    return "jdbc:mariadb://127.0.0.1:%s/%s?user=test&password=%s&createDatabaseIfNotExist=true&sslMode=disable"
         .formatted(port, database, password);
   }
 

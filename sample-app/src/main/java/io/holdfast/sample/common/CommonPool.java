@@ -2,8 +2,8 @@
 package io.holdfast.sample.common;
 
 /**
- * Java's common pool of threads. With one or two processors, it has a single thread. All callbacks of
- * the stages that Pekko returns run there, so a slow one would hold up most requests.
+ * Java's common pool of threads. With one or two processors, it has a single thread. All callbacks
+ * of the stages that Pekko returns run there, so a slow one would hold up most requests.
  */
 public final class CommonPool {
   private static final String PARALLELISM = "java.util.concurrent.ForkJoinPool.common.parallelism";
@@ -12,8 +12,8 @@ public final class CommonPool {
   private CommonPool() {}
 
   /**
-   * Gives the pool a second thread, unless its size is configured. Call it first in {@code
-   * main}: the size is fixed when the pool is first used.
+   * Gives the pool a second thread, unless its size is configured. Call it first in {@code main}:
+   * the size is fixed when the pool is first used.
    */
   public static void enable() {
     // By default, the pool has one thread less than there are processors.

@@ -133,12 +133,14 @@ final class Applications implements AutoCloseable {
     var _ =
         process
             .ended()
-            .thenRunAsync(() -> {
-              own.close();
-              // In this order, there is no moment in which all seem to be of use.
-              replace(process);
-              running.remove(process);
-            }, task -> Thread.ofPlatform().daemon().start(task)); // It blocks.
+            .thenRunAsync(
+                () -> {
+                  own.close();
+                  // In this order, there is no moment in which all seem to be of use.
+                  replace(process);
+                  running.remove(process);
+                },
+                task -> Thread.ofPlatform().daemon().start(task)); // It blocks.
     return process;
   }
 
