@@ -79,6 +79,11 @@ class FeedSimulationTest {
   }
 
   @Test
+  void needsNoDeletedRowsOfAFinishedLogWhoseLimitIsLowered() {
+    assertNoViolation(LongStream.of(73_041_207));
+  }
+
+  @Test
   @Tag("slow")
   void findsNoViolationWithMoreSeeds() {
     assertNoViolation(seeds());

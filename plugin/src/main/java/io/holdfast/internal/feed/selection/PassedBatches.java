@@ -31,7 +31,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *   <li>An adoption always counts. {@link BatchPointer}s lead to it.
  *   <li>The original entry, in the log of the batch's writer, counts if it is acknowledged, and not
  *       awaited.
- *   <li>In a finished log, no row counts that lies at or after the limit of a closing.
+ *   <li>In a finished log, no row counts that lies at or after the limit of a closing, unless
+ *       retention has given it up.
  * </ul>
  *
  * <p>A reader keeps track of its other deliveries in {@link DecidedRows}. An instance serves the
@@ -191,6 +192,17 @@ final class PassedBatches {
         ? completedFuture(next)
         : storage
             .readLogLimit(log)
-            .thenApply(limit -> Math.min(limit, known.get(number).end().orElse(0)));
+            .thenCompose(limit -> lowestEnd(log, limit, known.get(number).end().orElse(0)));
+  }
+
+  /**
+   * No recorded end lies before the log's beginning either, even if a paused node has lowered the
+   * limit since: retention stays below each earlier limit, and a closing reads the end after it has
+   * stored its limit.
+   */
+  private CompletionStage<Long> lowestEnd(UUID log, long limit, long end) {
+    return end <= limit
+        ? completedFuture(end)
+        : storage.readLogBegin(log).thenApply(begin -> Math.clamp(begin.position(), limit, end));
   }
 }
