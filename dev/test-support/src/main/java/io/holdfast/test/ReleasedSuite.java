@@ -112,6 +112,8 @@ public record ReleasedSuite(
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx1g", "-ea"));
+    // Tests that were written for Java 17 block in runAsync, where each task had its own thread.
+    command.add("-Djava.util.concurrent.ForkJoinPool.common.parallelism=32");
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(option -> option.startsWith("-XX:"))
         .forEach(command::add);

@@ -13,6 +13,7 @@ import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.ReadTimeoutException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import io.holdfast.test.FreePort;
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.test.TcpRelay;
 import java.net.InetSocketAddress;
@@ -112,7 +113,7 @@ class EmbeddedCassandraClusterTest {
       EmbeddedCassandra node = cluster.node(1);
       long former = node.pid();
       cluster.node(0).pause();
-      CompletableFuture<Void> replaced = CompletableFuture.runAsync(node::replace);
+      CompletableFuture<Void> replaced = OwnThread.run(node::replace);
       Set<Long> starts = new HashSet<>();
       await()
           .until(() -> {
@@ -142,7 +143,7 @@ class EmbeddedCassandraClusterTest {
         CqlSession session = Cql.connect(cluster.node(0))) {
       EmbeddedCassandra node = cluster.node(2);
       Node staying = session.getMetadata().findNode(cluster.node(0).contactPoint()).orElseThrow();
-      CompletableFuture<Void> replaced = CompletableFuture.runAsync(node::replace);
+      CompletableFuture<Void> replaced = OwnThread.run(node::replace);
       await().until(() -> isReplacing(session, staying));
       node.kill();
       await().until(replaced::isDone);

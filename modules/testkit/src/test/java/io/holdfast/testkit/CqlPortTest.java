@@ -3,6 +3,7 @@ package io.holdfast.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,7 +39,7 @@ class CqlPortTest {
   void anotherProtocolIsNoAnswer() throws Exception {
     try (ServerSocket server = listen()) {
       CompletableFuture<Boolean> answers =
-          CompletableFuture.supplyAsync(() -> CqlPort.answers(addressOf(server)));
+          OwnThread.supply(() -> CqlPort.answers(addressOf(server)));
       try (Socket client = server.accept()) {
         client
             .getOutputStream()

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.test.OwnThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,7 +131,7 @@ class HistoryFileTest {
       CompletableFuture<?>[] clients =
           IntStream.range(0, 4)
               .mapToObj(client ->
-                  CompletableFuture.runAsync(() -> {
+                  OwnThread.run(() -> {
                     for (int i = 0; i < 1_000; i++) {
                       long number = history.invoke("client-" + client, everyOperation().get(0));
                       history.complete(number, everyOutcome().get(0));

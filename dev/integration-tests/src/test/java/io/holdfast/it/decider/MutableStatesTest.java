@@ -18,6 +18,7 @@ import io.holdfast.eventstore.decider.ModelDecider;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StateSnapshots;
 import io.holdfast.eventstore.decider.StreamDecider;
+import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,7 +149,7 @@ class MutableStatesTest {
     CommandService<String, Cart, String> carts = carts().withMaxAttempts(1_000);
     List<CompletableFuture<Decided<Cart, String>>> running =
         IntStream.range(0, 20)
-            .mapToObj(i -> CompletableFuture.supplyAsync(() -> carts.handle(CART, "item" + i)))
+            .mapToObj(i -> OwnThread.supply(() -> carts.handle(CART, "item" + i)))
             .map(started -> started.thenCompose(stage -> stage))
             .toList();
     running.forEach(stage -> get(stage));

@@ -25,6 +25,7 @@ import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.serialization.MasterKey;
+import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -173,7 +174,7 @@ class ErasureTest extends ErasureContract {
     String stream = newStream();
     append(stream, new Told(ann, "0"));
     CompletableFuture<Integer> appended =
-        CompletableFuture.supplyAsync(() -> {
+        OwnThread.supply(() -> {
           int events = 1;
           while (get(cluster.store(1).tryAppend(batch(stream, new Told(ann, "more"))))
               instanceof AppendOutcome.Appended) {

@@ -24,6 +24,7 @@ import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.journal.HoldfastHealthCheck;
 import io.holdfast.journal.JournalException;
+import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -214,7 +215,7 @@ class NodeOutageTest {
         writes =
             ids.stream()
                 .map(id ->
-                    CompletableFuture.supplyAsync(() ->
+                    OwnThread.supply(() ->
                         journal.write(
                             JournalSystem.atomic(id, 99, "99"),
                             JournalSystem.atomic(id, 100, "100", "101"))))

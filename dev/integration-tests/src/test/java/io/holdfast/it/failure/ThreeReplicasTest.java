@@ -33,6 +33,7 @@ import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.StateWriter;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Duration;
@@ -466,8 +467,8 @@ class ThreeReplicasTest {
       String word = "-" + round;
       EmbeddedCassandra stopped = cassandra.node(round % 3);
       CompletableFuture<?>[] adding = {
-        CompletableFuture.runAsync(() -> writers.get(0).add("a" + word)),
-        CompletableFuture.runAsync(() -> writers.get(1).add("b" + word))
+        OwnThread.run(() -> writers.get(0).add("a" + word)),
+        OwnThread.run(() -> writers.get(1).add("b" + word))
       };
       stopped.pause();
       get(CompletableFuture.anyOf(adding));
@@ -526,7 +527,7 @@ class ThreeReplicasTest {
       c.pause();
       gate.freezeAt(CqlRequest.EPOCH_READ.of(stream), 1, CqlGate.Side.AFTER);
       CompletionStage<List<String>> claim =
-          CompletableFuture.supplyAsync(() -> {
+          OwnThread.supply(() -> {
             claimer.claim(stream);
             return claimer.read(stream);
           });

@@ -13,12 +13,12 @@ import io.holdfast.it.fixtures.Leftovers;
 import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.journal.JournalSetup;
 import io.holdfast.query.HoldfastReadJournal;
+import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -61,8 +61,7 @@ class ReplacedTailTest {
       Supplier<JournalSystem.Written> late =
           owner.send(JournalSystem.atomic(id, 2, cleared.split("")));
       ownersGate.awaitFrozen();
-      CompletionStage<JournalSystem.Replayed> claim =
-          CompletableFuture.supplyAsync(() -> claimer.replay(id));
+      CompletionStage<JournalSystem.Replayed> claim = OwnThread.supply(() -> claimer.replay(id));
       claimersGate.awaitFrozen();
       ownersGate.thaw();
       assertThat(late.get().stored()).isEmpty();
@@ -96,8 +95,7 @@ class ReplacedTailTest {
       claimer.store("other", 1, "first");
       LEFTOVERS.addBirth(id, epoch - 2);
       ClaimStep.FIRST_CLAIM.arm(claimersGate, id, Side.BEFORE);
-      CompletionStage<JournalSystem.Replayed> claim =
-          CompletableFuture.supplyAsync(() -> claimer.replay(id));
+      CompletionStage<JournalSystem.Replayed> claim = OwnThread.supply(() -> claimer.replay(id));
       claimersGate.awaitFrozen();
       LEFTOVERS.addHalfARow(id, 1, epoch - 2);
       LEFTOVERS.addBirthWithExpiredLog(id, epoch, new CassandraStorage(reader.system()));

@@ -12,6 +12,7 @@ import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.query.HoldfastReadJournal;
+import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -92,7 +93,7 @@ class UnfinishedDeletionTest {
       saveSnapshot();
       CqlRequest frozen = partition == 0 ? CqlRequest.SNAPSHOT_DELETION : CqlRequest.DELETION;
       gate.freezeAt(frozen.of(ID), Math.max(1, partition), CqlGate.Side.BEFORE);
-      CompletableFuture<Void> deletion = CompletableFuture.runAsync(() -> dying.deleteTo(ID, 11));
+      CompletableFuture<Void> deletion = OwnThread.run(() -> dying.deleteTo(ID, 11));
       gate.awaitFrozen();
       gate.kill();
       assertThat(deletion).isNotCompleted();

@@ -12,13 +12,13 @@ import io.holdfast.it.fixtures.JournalSystem.Written;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.it.journal.LateSerializer.Hold;
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
@@ -66,7 +66,7 @@ class AsyncSerializerTest {
     String id = newId();
     Hold second = LateSerializer.hold("second of " + id);
     CompletableFuture<Written> write =
-        inOwnThread(() ->
+        OwnThread.supply(() ->
             journal.write(
                 JournalSystem.atomic(id, 1, "first"),
                 JournalSystem.atomic(id, 2, "second of " + id, "third"),
@@ -87,9 +87,9 @@ class AsyncSerializerTest {
     String id = newId();
     Hold late = LateSerializer.hold("late of " + id);
     CompletableFuture<Written> write =
-        inOwnThread(() -> journal.write(JournalSystem.atomic(id, 1, "late of " + id)));
+        OwnThread.supply(() -> journal.write(JournalSystem.atomic(id, 1, "late of " + id)));
     late.awaitReached();
-    CompletableFuture<Replayed> recovery = inOwnThread(() -> journal.replay(id));
+    CompletableFuture<Replayed> recovery = OwnThread.supply(() -> journal.replay(id));
     String other = newId();
     journal.store(other, 1, "other");
     assertThat(recovery).isNotDone();
@@ -125,7 +125,7 @@ class AsyncSerializerTest {
     journal.store(id, 1, "1", "second " + id, "3");
     journal.store(id, 4, "4", "5", "6");
     Hold second = LateSerializer.hold("second " + id);
-    CompletableFuture<Replayed> replay = inOwnThread(() -> journal.replay(id));
+    CompletableFuture<Replayed> replay = OwnThread.supply(() -> journal.replay(id));
     second.awaitReached();
     second.release();
     assertThat(get(replay).texts()).containsExactly("1", "second " + id, "3", "4", "5", "6");
@@ -198,10 +198,5 @@ class AsyncSerializerTest {
 
   private static Object receive(TestKit probe) {
     return probe.receiveOne(Patience.LIMIT);
-  }
-
-  /** The serializer needs the common pool, which may have only one thread. */
-  private static <T> CompletableFuture<T> inOwnThread(Supplier<T> blocking) {
-    return CompletableFuture.supplyAsync(blocking, call -> new Thread(call).start());
   }
 }

@@ -20,6 +20,7 @@ import io.holdfast.journal.JournalException.Outcome;
 import io.holdfast.journal.StaleRevisionException;
 import io.holdfast.metrics.HoldfastMetrics;
 import io.holdfast.serialization.SerializationException;
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -373,13 +374,13 @@ class DurableStateTest {
     StateWriter writer = new StateWriter(states, shared);
     StateWriter late = new StateWriter(otherStates, shared);
     CompletableFuture<Void> here =
-        CompletableFuture.runAsync(() -> {
+        OwnThread.run(() -> {
           for (int i = 0; i < 30; i++) {
             writer.add("here-" + i);
           }
         });
     CompletableFuture<Void> there =
-        CompletableFuture.runAsync(() -> {
+        OwnThread.run(() -> {
           for (int i = 0; i < 30; i++) {
             if (i % 3 > 0) {
               gate.timeOut(writeOf(shared), i % 3 == 1 ? Side.BEFORE : Side.AFTER);

@@ -16,6 +16,7 @@ import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.it.fixtures.TestEventSerializer;
 import io.holdfast.journal.JournalException;
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Duration;
@@ -435,7 +436,7 @@ class SnapshotStoreTest {
     String id = newId();
     save(chunking, id, 1, filled(0));
     CompletableFuture<Void> writing =
-        CompletableFuture.runAsync(
+        OwnThread.run(
             () -> IntStream.rangeClosed(1, times).forEach(i -> save(chunking, id, 1, filled(i))));
     int loads = 0;
     while (!writing.isDone() || loads == 0) {
@@ -457,8 +458,7 @@ class SnapshotStoreTest {
       int sequenceNr = round;
       List<CompletableFuture<SnapshotMetadata>> saves =
           IntStream.range(0, 4)
-              .mapToObj(
-                  i -> CompletableFuture.supplyAsync(() -> save(store, id, sequenceNr, "s-" + i)))
+              .mapToObj(i -> OwnThread.supply(() -> save(store, id, sequenceNr, "s-" + i)))
               .toList();
       saves.forEach(saved -> assertThat(get(saved).sequenceNr()).isEqualTo(sequenceNr));
       assertThat(latest(id).orElseThrow().metadata().sequenceNr()).isEqualTo(sequenceNr);

@@ -13,6 +13,7 @@ import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.StoredHeader;
 import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.it.fixtures.WriterLogs;
+import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,9 +121,7 @@ class WriterLogTest {
     try (JournalSystem journal = start()) {
       List<String> ids = IntStream.range(0, 100).mapToObj(i -> id + "-" + i).toList();
       List<CompletableFuture<Void>> writes =
-          ids.stream()
-              .map(one -> CompletableFuture.runAsync(() -> journal.store(one, 1, "1")))
-              .toList();
+          ids.stream().map(one -> OwnThread.run(() -> journal.store(one, 1, "1"))).toList();
       writes.forEach(write -> get(write));
       assertThat(WriterLogs.validEntries(settledLog(journal, writer(ids.get(0), 1))))
           .extracting(LogEntry::persistenceId)

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Seeds;
+import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,9 +149,9 @@ class LiveEventsTest {
       }
       AtomicBoolean stop = new AtomicBoolean();
       CompletableFuture<Void> one =
-          CompletableFuture.runAsync(() -> write(first, id, "first", new Random(seed), stop));
+          OwnThread.run(() -> write(first, id, "first", new Random(seed), stop));
       CompletableFuture<Void> two =
-          CompletableFuture.runAsync(() -> write(second, id, "second", new Random(seed + 1), stop));
+          OwnThread.run(() -> write(second, id, "second", new Random(seed + 1), stop));
       await().until(() -> emitted.get(1).size() > least);
       stop.set(true);
       get(CompletableFuture.allOf(one, two));

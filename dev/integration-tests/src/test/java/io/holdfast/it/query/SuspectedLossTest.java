@@ -20,10 +20,10 @@ import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.it.fixtures.WriterLogs;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.query.QueryUnavailableException;
+import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -75,7 +75,7 @@ class SuspectedLossTest {
     await().until(() -> get(storage.readLogEnd(row.writer())) > logEnd);
 
     claimGate.holdRequests(CqlRequest.FIRST_CLAIM.of(ID));
-    claim = CompletableFuture.supplyAsync(() -> other.replay(ID));
+    claim = OwnThread.supply(() -> other.replay(ID));
     await().until(() -> claimGate.heldAnswers() == 1);
     new Leftovers(CASSANDRA, keyspace).addHalfARow(ID, 2, row.epoch());
   }

@@ -21,6 +21,7 @@ import io.holdfast.it.readmodel.ReadModelsGuideTest.CustomerRegistered;
 import io.holdfast.it.readmodel.ReadModelsGuideTest.Invoices;
 import io.holdfast.it.readmodel.ReadModelsGuideTest.OrderPaid;
 import io.holdfast.jdbc.JdbcReadModel;
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.test.PgBouncer;
 import io.holdfast.test.Postgres;
@@ -211,7 +212,7 @@ class PostgresReadModelTest extends ReadModelContract {
     CompletionStage<Void> restored;
     try (Connection gate = DriverManager.getConnection(postgres.url())) {
       EffectLog.execute(gate, "SELECT pg_advisory_lock(7)");
-      restored = begin(restore);
+      restored = OwnThread.run(restore);
       await()
           .until(() -> log.count("pg_locks WHERE locktype = 'advisory' AND NOT granted") == jobs);
       awaitError(model, error);
@@ -259,7 +260,7 @@ class PostgresReadModelTest extends ReadModelContract {
     CompletionStage<Void> restored;
     try (Connection gate = DriverManager.getConnection(postgres.url())) {
       EffectLog.execute(gate, "SELECT pg_advisory_lock(7)");
-      restored = begin(postgres::restoreScript);
+      restored = OwnThread.run(postgres::restoreScript);
       await().until(() -> log.count("pg_locks WHERE locktype = 'advisory' AND NOT granted") == 1);
       await()
           .until(() ->
@@ -392,7 +393,7 @@ class PostgresReadModelTest extends ReadModelContract {
     try (Connection gate = pool.getConnection()) {
       gate.setAutoCommit(false);
       EffectLog.execute(gate, "SELECT * FROM agents");
-      restored = begin(() -> postgres.restoreDump(1));
+      restored = OwnThread.run(() -> postgres.restoreDump(1));
       await().until(() -> log.count(blockedSessions()) > 0);
       model = start();
       awaitError(model, "pg_restore is connected");
@@ -401,10 +402,6 @@ class PostgresReadModelTest extends ReadModelContract {
     }
     get(restored);
     assertComplete(model);
-  }
-
-  private static CompletionStage<Void> begin(Runnable restore) {
-    return CompletableFuture.runAsync(restore, task -> new Thread(task).start());
   }
 
   /** Each upgrade stands for an order, which is appended after the booking of its customer. */

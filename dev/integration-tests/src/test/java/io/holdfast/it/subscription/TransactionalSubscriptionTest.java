@@ -19,6 +19,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.OrderCounts;
 import io.holdfast.it.fixtures.Stages;
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.sql.Connection;
@@ -30,7 +31,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ForkJoinPool;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -65,7 +65,7 @@ class TransactionalSubscriptionTest {
   /** Creates the tables in a database of that name, in memory. */
   static OrderCounts newCounts(String database) throws SQLException {
     execute(database, OrderCounts.TABLES);
-    return new OrderCounts(url(database), ForkJoinPool.commonPool());
+    return new OrderCounts(url(database), OwnThread.EXECUTOR);
   }
 
   private static void execute(String database, String sql) throws SQLException {

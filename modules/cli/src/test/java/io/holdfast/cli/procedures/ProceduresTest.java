@@ -33,6 +33,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Release;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -195,7 +196,7 @@ class ProceduresTest {
               lagging.join();
             }
           };
-      CompletableFuture<Void> run = CompletableFuture.runAsync(() -> preparation.run(progress));
+      CompletableFuture<Void> run = OwnThread.run(() -> preparation.run(progress));
       get(CompletableFuture.anyOf(dropped, run));
       Object before = datacenters.nodetool.get(west, "SchemaVersion");
       east.pause();

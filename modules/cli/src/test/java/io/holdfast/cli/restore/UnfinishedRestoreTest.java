@@ -7,10 +7,10 @@ import io.holdfast.cli.Application;
 import io.holdfast.cli.Diary;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.ActorRef;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -183,7 +183,7 @@ class UnfinishedRestoreTest {
     String pause = Long.toString(Patience.WHOLE_JOB.toMillis());
 
     Tool.Result verified =
-        Patience.get(CompletableFuture.supplyAsync(() -> tool.run("verify", "--pause", pause)));
+        Patience.get(OwnThread.supply(() -> tool.run("verify", "--pause", pause)));
     assertThat(verified.out()).contains("Account");
     assertThat(verified.err()).contains(NEXT_STEP + " --as-of " + backup.began());
   }

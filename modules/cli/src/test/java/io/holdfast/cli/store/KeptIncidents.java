@@ -22,6 +22,7 @@ import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.test.TcpRelay;
 import io.holdfast.testkit.CassandraExtension;
@@ -120,9 +121,7 @@ final class KeptIncidents {
   /** No node answers. The row comes back after the tool has withdrawn it, as with a restore. */
   private void abandonARequest() throws Exception {
     CompletableFuture<Tool.Result> replay =
-        CompletableFuture.supplyAsync(
-            () -> tool.run("parked", "replay", "Invoice", "--all", "--wait=3", "-y"),
-            task -> new Thread(task).start());
+        OwnThread.supply(() -> tool.run("parked", "replay", "Invoice", "--all", "--wait=3", "-y"));
     String row = await().until(this::requests, found -> !found.isEmpty()).get(0);
     assertThat(get(replay).code()).isEqualTo(ExitCode.FAILED);
     rows("INSERT INTO %s.subscription_instances JSON '" + row + "' IF NOT EXISTS");

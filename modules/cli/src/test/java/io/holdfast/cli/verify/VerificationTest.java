@@ -18,6 +18,7 @@ import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -218,8 +219,7 @@ class VerificationTest {
       AtomicBoolean ended = new AtomicBoolean();
       List<CompletableFuture<Void>> writers =
           List.of(
-              CompletableFuture.runAsync(() -> write(first, ended)),
-              CompletableFuture.runAsync(() -> write(second, ended)));
+              OwnThread.run(() -> write(first, ended)), OwnThread.run(() -> write(second, ended)));
       assertThat(verify(PATIENT).findings()).isEmpty();
       ended.set(true);
       for (CompletableFuture<Void> writer : writers) {

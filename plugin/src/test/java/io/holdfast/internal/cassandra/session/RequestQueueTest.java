@@ -10,6 +10,7 @@ import com.datastax.oss.driver.api.core.session.ProgrammaticArguments;
 import com.datastax.oss.driver.api.core.session.throttling.RequestThrottler;
 import com.datastax.oss.driver.api.core.session.throttling.Throttled;
 import com.datastax.oss.driver.internal.core.context.DefaultDriverContext;
+import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -141,9 +142,7 @@ class RequestQueueTest {
   void forgetsNoRequestThatBeginsToWaitWhenTheLastOneEnds() throws Exception {
     RequestThrottler queue = queue(1, 10);
     List<CompletableFuture<Void>> clients =
-        Stream.generate(() -> CompletableFuture.runAsync(() -> send(queue, 200_000)))
-            .limit(2)
-            .toList();
+        Stream.generate(() -> OwnThread.run(() -> send(queue, 200_000))).limit(2).toList();
     for (CompletableFuture<Void> client : clients) {
       Patience.get(client);
     }

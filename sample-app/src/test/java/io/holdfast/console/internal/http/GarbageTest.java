@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -42,7 +42,6 @@ class GarbageTest {
 
   private static final int RANDOM_REQUESTS = Integer.getInteger("holdfast.test.requests", 225);
   private static final int MAX_BODY = 5 << 20;
-  private static final Executor EACH_ITS_THREAD = task -> new Thread(task).start();
   private static final String CONDITION = "\"noneMatching\":{\"query\":[{\"tags\":[\"t\"]}]}";
   private static ApiCluster api;
 
@@ -338,7 +337,7 @@ class GarbageTest {
       byte[] body = bytes(text);
       List<Integer> statuses =
           IntStream.range(0, 16)
-              .mapToObj(i -> CompletableFuture.supplyAsync(() -> append(body), EACH_ITS_THREAD))
+              .mapToObj(i -> OwnThread.supply(() -> append(body)))
               .toList()
               .stream()
               .map(CompletableFuture::join)

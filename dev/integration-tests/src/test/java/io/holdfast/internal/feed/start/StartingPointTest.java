@@ -17,6 +17,7 @@ import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.WriterLogs;
+import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,8 +63,7 @@ class StartingPointTest {
       CassandraStorage storage = new CassandraStorage(reading.system());
       UUID writer = get(storage.readWriters(1)).get(0).id();
       gate.holdAnswers(CqlRequest.FENCE_READ);
-      CompletableFuture<Void> appending =
-          CompletableFuture.runAsync(() -> writing.store("a", 2, "y"));
+      CompletableFuture<Void> appending = OwnThread.run(() -> writing.store("a", 2, "y"));
       await().until(() -> gate.heldAnswers() > 0 && hasEntry(get(storage.readLog(writer, 1)), 2));
 
       FeedSnapshot place =
