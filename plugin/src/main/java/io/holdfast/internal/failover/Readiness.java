@@ -21,9 +21,12 @@ import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.InvalidActorNameException;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
@@ -93,7 +96,8 @@ public final class Readiness {
         };
     var usual = ClusterSharding.get(system).defaultShardAllocationStrategy(sharding);
     Duration interval = Duration.ofNanos(sharding.tuningParameters().rebalanceInterval().toNanos());
-    ReadyAllocation allocation = new ReadyAllocation(usual, interval, readiness::stateOf, locate);
+    ReadyAllocation allocation =
+        new ReadyAllocation(usual, interval, readiness::stateOf, readiness::isReachable, locate);
     try {
       readiness.system.systemActorOf(
           PortableCalls.props(Answers.class, () -> new Answers(connect, allocation)),
@@ -102,6 +106,16 @@ public final class Readiness {
       // An earlier start of this store has failed at a later step.
     }
     return allocation;
+  }
+
+  private boolean isReachable(ActorRef region) {
+    Address address = region.path().address();
+    CurrentClusterState cluster = Cluster.get(system).state();
+    return address.hasLocalScope()
+        || cluster
+            .members()
+            .exists(member ->
+                member.address().equals(address) && !cluster.unreachable().contains(member));
   }
 
   /** Waits for a node that is still connecting. Never fails. */

@@ -37,6 +37,10 @@ import scala.util.Try;
  * unready. While no node is ready, the others get shards, so that callers learn the cause.
  * Thread-safe.
  *
+ * <p>A move needs the answers of all regions, and the shard's streams wait for them. So no move
+ * begins while a region cannot answer. The coordinator keeps the region of a dead node until {@code
+ * down-removal-margin} after its removal.
+ *
  * <p>It also <em>evacuates</em> a node before it stops. The coordinator stores two changes for each
  * shard that moves, one after the other. If a region gave up 30 shards at once, calls to each would
  * wait for nearly 60 changes. So the stopping node calls {@link #nextStep} again and again, and
@@ -57,6 +61,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private final ShardAllocationStrategy usual;
   private final long intervalNanos;
   private final BiConsumer<ActorRef, String> locate;
+  private final Predicate<ActorRef> isReachable;
   private final Function<ActorRef, CompletionStage<State>> readiness;
 
   /** The last known readiness of each region. */
@@ -96,16 +101,19 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   /**
    * @param interval between two usual rebalancings. The coordinator asks more often
    * @param readiness asks about the node of a region; never fails
+   * @param isReachable whether the node of a region is a reachable member
    * @param locate makes a region find the home of a shard
    */
   ReadyAllocation(
       ShardAllocationStrategy usual,
       Duration interval,
       Function<ActorRef, CompletionStage<State>> readiness,
+      Predicate<ActorRef> isReachable,
       BiConsumer<ActorRef, String> locate) {
     this.usual = usual;
     this.intervalNanos = interval.toNanos();
     this.readiness = readiness;
+    this.isReachable = isReachable;
     this.locate = locate;
   }
 
@@ -170,6 +178,10 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     }
     Map<ActorRef, IndexedSeq<String>> regions = CollectionConverters.asJava(current);
     stopping.keySet().retainAll(regions.keySet());
+    if (!regions.keySet().stream().allMatch(isReachable)) {
+      pollIfDue(regions); // New shards must avoid that region.
+      return Future.successful(setOf(List.of()));
+    }
     if (!stopping.isEmpty()) {
       return Future.successful(setOf(nextToEvacuate(regions)));
     }
@@ -177,8 +189,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     if (regions.size() <= 1) {
       return Future.successful(setOf(List.of()));
     }
-    List<String> stranded =
-        System.nanoTime() - polledAtNanos < POLL_NANOS ? List.of() : poll(regions);
+    List<String> stranded = pollIfDue(regions) ? strandedShards(regions) : List.of();
     if (!stranded.isEmpty()
         || System.nanoTime() - rebalancedAtNanos < intervalNanos
         || !states.keySet().containsAll(regions.keySet())) {
@@ -236,11 +247,20 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
         .toList();
   }
 
-  /** Asks all regions again, and returns the shards that must leave unready ones. */
+  /** Asks all regions again if that is due, and returns whether it was. */
   @GuardedBy("this")
-  private List<String> poll(Map<ActorRef, IndexedSeq<String>> regions) {
+  private boolean pollIfDue(Map<ActorRef, IndexedSeq<String>> regions) {
+    if (System.nanoTime() - polledAtNanos < POLL_NANOS) {
+      return false;
+    }
     polledAtNanos = System.nanoTime();
     askReadiness(regions, /* alsoReady= */ true);
+    return true;
+  }
+
+  /** Counts a poll, and returns the shards that must leave unready regions. */
+  @GuardedBy("this")
+  private List<String> strandedShards(Map<ActorRef, IndexedSeq<String>> regions) {
     strandedPolls.keySet().retainAll(regions.keySet());
     List<String> stranded = new ArrayList<>();
     for (ActorRef region : regions.keySet()) {

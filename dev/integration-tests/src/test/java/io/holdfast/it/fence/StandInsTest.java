@@ -21,6 +21,7 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FeedEventHandler;
+import io.holdfast.it.fixtures.LoggedWarnings;
 import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestCluster.Node;
@@ -213,6 +214,36 @@ class StandInsTest {
       await().until(() -> Cluster.get(a.system()).state().members().size() == 1);
 
       appendToAll(cluster.addNode(), 2);
+    }
+  }
+
+  /**
+   * A hand-off needs the answers of all regions, so the shard's streams would wait for the margin.
+   */
+  @Test
+  void noShardMovesToAReplacementWhileTheRemovedNodeIsRegistered() {
+    String settings =
+        """
+        pekko.cluster.down-removal-margin = 12 s
+        pekko.cluster.sharding { rebalance-interval = 1 s, handoff-timeout = 3 s }
+        """;
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 2, SETTINGS + settings)) {
+      Node a = cluster.node(0);
+      Node b = cluster.node(1);
+      List.of(a, b).forEach(node -> get(node.store().ready()));
+      appendToAll(a, 1);
+      String lost = STREAMS.stream().filter(stream -> hosts(b, stream)).findFirst().orElseThrow();
+
+      link(a, List.of(b), false);
+      Cluster.get(a.system()).down(address(b));
+      Cluster.get(b.system()).down(address(b));
+      await().until(() -> Cluster.get(a.system()).state().members().size() == 1);
+      Node replacement = cluster.addNode();
+      try (LoggedWarnings warnings = new LoggedWarnings("org.apache.pekko")) {
+        assertThat(versionBySharding(replacement, lost)).as("after the margin").isEqualTo(1);
+        assertThat(warnings.containing("deallocation didn't complete")).isEmpty();
+      }
+      appendToAll(replacement, 2);
     }
   }
 
