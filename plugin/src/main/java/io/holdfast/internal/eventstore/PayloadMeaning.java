@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.FloatNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.internal.serialization.EncryptedForms;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
@@ -37,23 +41,45 @@ final class PayloadMeaning {
     if (plain.means(otherPlain)) { // Equal but for the order of names in JSON objects.
       return true;
     }
-    // Only the classes know whether an order matters, as in a list, or not, as in a set. But they
-    // cannot decide alone, because reading may drop a difference.
-    return mayDifferInOrderOnly(plain, otherPlain)
+    // Only the classes know whether an order matters, as in a list, and how many digits a number
+    // has, as in a float. But they cannot decide alone, because reading may drop a difference.
+    return mayDifferInFormOnly(plain, otherPlain)
         && areSameObjects(serializer.deserialize(type, one), serializer.deserialize(type, other));
   }
 
-  private static boolean mayDifferInOrderOnly(SerializedPayload one, SerializedPayload other) {
+  private static boolean mayDifferInFormOnly(SerializedPayload one, SerializedPayload other) {
     if (isEncryptedOrZipped(one) || isEncryptedOrZipped(other)) {
       return true; // The application's serializer has not unwrapped it, so bytes tell nothing.
     } else if (!one.contentType().equals(other.contentType())) {
       return false;
     }
     return one.isJson()
-        ? StoredJson.sameMeaning(
-            StoredJson.ordered(StoredJson.tree(one.bytes())),
-            StoredJson.ordered(StoredJson.tree(other.bytes())))
+        ? mayDifferInFormOnly(StoredJson.tree(one.bytes()), StoredJson.tree(other.bytes()))
         : Arrays.equals(sortedBytes(one), sortedBytes(other)); // Reordering only moves bytes.
+  }
+
+  /** The first comparison is for imports, which may have turned a fraction into an integer. */
+  private static boolean mayDifferInFormOnly(JsonNode one, JsonNode other) {
+    return StoredJson.sameMeaning(StoredJson.ordered(one), StoredJson.ordered(other))
+        || StoredJson.ordered(rounded(one)).equals(StoredJson.ordered(rounded(other)));
+  }
+
+  /** Java 19 has changed the last digits in the text of some floats and doubles. */
+  private static JsonNode rounded(JsonNode node) {
+    return switch (node) {
+      case ArrayNode array -> {
+        ArrayNode copy = array.arrayNode();
+        array.forEach(element -> copy.add(rounded(element)));
+        yield copy;
+      }
+      case ObjectNode object -> {
+        ObjectNode copy = object.objectNode();
+        object.properties().forEach(field -> copy.set(field.getKey(), rounded(field.getValue())));
+        yield copy;
+      }
+      default ->
+          node.isFloatingPointNumber() ? FloatNode.valueOf((float) node.doubleValue()) : node;
+    };
   }
 
   private static boolean isEncryptedOrZipped(SerializedPayload payload) {

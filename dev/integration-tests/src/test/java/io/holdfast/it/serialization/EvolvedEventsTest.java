@@ -427,6 +427,27 @@ class EvolvedEventsTest {
     }
   }
 
+  record Measured(float weight, Set<Double> distances) {}
+
+  @Test
+  void recognizesARetryOfFractionsThatJava17HasWrittenWithOtherDigits() {
+    String onJava17 = "{\"weight\":1.23456792E8,\"distances\":[1.9999999999999998E23,2.0]}";
+    EventSerializer json = JsonEventSerializer.of(Measured.class);
+    String stream = newStream();
+    Function<Double, AppendEventInput<Measured>> append =
+        distance ->
+            AppendEventInput.of(
+                stream, NewEvent.of(new Measured(123_456_792f, Set.of(2.0, distance))).withId("a"));
+    SerializedPayload stored = SerializedPayload.json(1, ByteString.fromString(onJava17));
+    get(store(0, writing(stored, json)).append(append.apply(2e23)));
+
+    EventStore store = store(0, json);
+    assertThat(get(store.tryAppend(append.apply(2e23))))
+        .isInstanceOf(AppendOutcome.AlreadyAppended.class);
+    assertThat(get(store.tryAppend(append.apply(Math.nextUp(2e23)))))
+        .isInstanceOf(AppendOutcome.Conflict.class);
+  }
+
   record Ranked(Set<String> labels, List<String> ranks) {}
 
   private static AppendEventInput<Ranked> ranked(String stream, String labels, String ranks) {
@@ -508,6 +529,10 @@ class EvolvedEventsTest {
 
   /** Writes these bytes for each payload that {@link OneKey} encrypts. */
   private static EventSerializer writing(byte[] ciphertext, EventSerializer json) {
+    return writing(new SerializedPayload(GCM, ByteString.fromArray(ciphertext)), json);
+  }
+
+  private static EventSerializer writing(SerializedPayload stored, EventSerializer json) {
     return new EventSerializer() {
       @Override
       public Optional<String> typeOf(Object payload) {
@@ -516,9 +541,7 @@ class EvolvedEventsTest {
 
       @Override
       public SerializedPayload serialize(String type, Object payload) {
-        return payload instanceof Shipped
-            ? json.serialize(type, payload)
-            : new SerializedPayload(GCM, ByteString.fromArray(ciphertext));
+        return payload instanceof Shipped ? json.serialize(type, payload) : stored;
       }
 
       @Override
