@@ -36,6 +36,9 @@ public final class Blocking {
    *     {@link ConcurrencyException}
    * @throws CancellationException if the thread is interrupted while it waits, and remains
    *     interrupted. The call continues, so an append may still be stored
+   * @throws java.util.concurrent.RejectedExecutionException if too many threads of a {@code
+   *     ForkJoinPool} wait at once: over 256 in Java's common pool, which {@code supplyAsync} uses
+   *     by default. The call continues here, too. Use virtual threads for so many waits
    */
   public static <T> T await(CompletionStage<T> call) {
     CompletableFuture<T> result = call.toCompletableFuture();
