@@ -437,7 +437,7 @@ class EvolvedEventsTest {
     Function<Double, AppendEventInput<Measured>> append =
         distance ->
             AppendEventInput.of(
-                stream, NewEvent.of(new Measured(123_456_792f, Set.of(2.0, distance))).withId("a"));
+                stream, NewEvent.of(new Measured(1.2345679e8f, Set.of(2.0, distance))).withId("a"));
     SerializedPayload stored = SerializedPayload.json(1, ByteString.fromString(onJava17));
     get(store(0, writing(stored, json)).append(append.apply(2e23)));
 
