@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra.retries;
 
 import static java.util.Comparator.comparingInt;
 
+import com.datastax.oss.driver.api.core.NodeUnavailableException;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.metadata.Node;
@@ -121,6 +122,13 @@ public final class RequestRetries {
     /** The coordinators that had no connection, or saw too few replicas. */
     private final List<Node> refusers = new ArrayList<>(0);
 
+    /**
+     * The refusers that had no connection. The driver counts those of a new node as open before it
+     * sends requests through them.
+     */
+    @GuardedBy("this")
+    private final List<Node> unconnected = new ArrayList<>(0);
+
     /** The attempts that are in flight or wait for their backoff. */
     @GuardedBy("this")
     private int openAttempts = 1;
@@ -176,7 +184,8 @@ public final class RequestRetries {
      * The least used coordinator that has not refused. An unresponsive one counts only if all are.
      */
     private synchronized Optional<Node> nextCoordinator() {
-      List<Node> connected = connected().toList();
+      List<Node> connected = new ArrayList<>(connected().toList());
+      connected.removeAll(unconnected);
       boolean areAllUnresponsive = connected.stream().allMatch(unresponsive::contains);
       return connected.stream()
           .filter(node ->
@@ -255,6 +264,11 @@ public final class RequestRetries {
     }
 
     private synchronized void recordCoordinators(@Nullable Node chosen, Throwable error) {
+      for (var one : Failures.byNode(error)) {
+        if (one.getValue() instanceof NodeUnavailableException) {
+          unconnected.add(one.getKey());
+        }
+      }
       if (chosen == null) { // The error names the nodes that the driver has tried.
         Failures.byNode(error)
             .forEach(one -> recordIfRefused(addUse(one.getKey()), one.getValue()));

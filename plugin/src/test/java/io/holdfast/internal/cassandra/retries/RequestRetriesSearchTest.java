@@ -4,11 +4,13 @@ package io.holdfast.internal.cassandra.retries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.internal.cassandra.retries.RequestRetriesWorld.Bug;
+import io.holdfast.internal.cassandra.retries.RequestRetriesWorld.FirstNode;
 import io.holdfast.internal.cassandra.retries.RequestRetriesWorld.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RequestRetriesSearchTest {
   private static final int STEPS = 5;
 
-  /** No local rack, and that of the node that may freeze. */
+  /** No local rack, and that of the node that may freeze or join. */
   private static final List<Optional<String>> RACKS = List.of(Optional.empty(), Optional.of("a"));
 
   @ParameterizedTest
@@ -38,7 +40,8 @@ class RequestRetriesSearchTest {
     "CONDITION_FORGOTTEN, RECOGNIZED, hides another attempt",
     "NO_RETRIES, PLAIN, failed although a coordinator answers",
     "NO_HEDGES, PLAIN, has not ended",
-    "NO_HEDGES, RECOGNIZED, has not ended"
+    "NO_HEDGES, RECOGNIZED, has not ended",
+    "NO_CONNECTION_TAKEN_FOR_NO_QUORUM, PLAIN, failed although a coordinator answers"
   })
   void findsPlantedBug(Bug bug, Kind kind, String violation) {
     assertThat(RACKS)
@@ -47,8 +50,10 @@ class RequestRetriesSearchTest {
   }
 
   private static Optional<String> search(Kind kind, Bug bug, Optional<String> rack) {
-    return search(() -> new RequestRetriesWorld(kind, bug, false, rack), List.of())
-        .or(() -> search(() -> new RequestRetriesWorld(kind, bug, true, rack), List.of()));
+    return Stream.of(FirstNode.values())
+        .map(first -> search(() -> new RequestRetriesWorld(kind, bug, first, rack), List.of()))
+        .flatMap(Optional::stream)
+        .findFirst();
   }
 
   private static Optional<String> search(Supplier<RequestRetriesWorld> start, List<Integer> path) {

@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra.retries;
 
 import static com.datastax.oss.driver.api.core.DefaultConsistencyLevel.QUORUM;
 
+import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.NodeUnavailableException;
 import com.datastax.oss.driver.api.core.connection.ClosedConnectionException;
@@ -30,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One write through the real {@link RequestRetries}, with three coordinators and a virtual clock.
- * The first coordinator may be frozen. Each is in a rack of its name. The model leaves out the
+ * The first coordinator may be frozen or joining. Each is in a rack of its name. The model leaves out the
  * driver's own retries and its timeout, and gives all timers one length.
  */
 final class RequestRetriesWorld implements RequestRetries.Driver {
@@ -60,6 +62,16 @@ final class RequestRetriesWorld implements RequestRetries.Driver {
     }
   }
 
+  enum FirstNode {
+    HEALTHY,
+    FROZEN,
+    /**
+     * The driver counts an open connection, but has none for requests yet. The other nodes work,
+     * but their probes are overdue, as they are on an overloaded client.
+     */
+    JOINING
+  }
+
   enum Bug {
     NONE,
     /** The last attempt alone says whether the request is clean. */
@@ -69,7 +81,8 @@ final class RequestRetriesWorld implements RequestRetries.Driver {
     /** A conditional write is taken for a plain one. */
     CONDITION_FORGOTTEN,
     NO_RETRIES,
-    NO_HEDGES
+    NO_HEDGES,
+    NO_CONNECTION_TAKEN_FOR_NO_QUORUM
   }
 
   private record Attempt(Node coordinator, CompletableFuture<AsyncResultSet> answer) {}
@@ -84,6 +97,7 @@ final class RequestRetriesWorld implements RequestRetries.Driver {
   private final Kind kind;
   private final Bug bug;
   private final boolean freezes;
+  private final boolean joins;
   private final List<Attempt> inFlight = new ArrayList<>();
   private final Queue<CompletableFuture<Void>> timers = new ArrayDeque<>();
   private final List<String> trace = new ArrayList<>();
@@ -96,10 +110,11 @@ final class RequestRetriesWorld implements RequestRetries.Driver {
   private @Nullable Throwable lastFailure;
   private @Nullable String violation;
 
-  RequestRetriesWorld(Kind kind, Bug bug, boolean freezes, Optional<String> localRack) {
+  RequestRetriesWorld(Kind kind, Bug bug, FirstNode firstNode, Optional<String> localRack) {
     this.kind = kind;
     this.bug = bug;
-    this.freezes = freezes;
+    this.freezes = firstNode == FirstNode.FROZEN;
+    this.joins = firstNode == FirstNode.JOINING;
     CassandraSettings settings =
         bug == Bug.NO_RETRIES ? NO_RETRIES : bug == Bug.NO_HEDGES ? NO_HEDGES : DEFAULTS;
     Clocks clocks = new Clocks(InstantSource.system(), () -> nanos, time -> timer());
@@ -160,7 +175,9 @@ final class RequestRetriesWorld implements RequestRetries.Driver {
         new Attempt(
             statement.getNode() == null ? first : statement.getNode(), new CompletableFuture<>());
     if (!((SimpleStatement) statement).getQuery().equals(WRITE.getQuery())) {
-      if (!isFrozen(attempt.coordinator)) {
+      if (isJoining(attempt.coordinator)) {
+        attempt.answer.completeExceptionally(noConnection(attempt.coordinator));
+      } else if (!joins && !isFrozen(attempt.coordinator)) {
         attempt.answer.complete(answerOf(attempt.coordinator)); // a probe
       }
       return attempt.answer;
@@ -176,6 +193,18 @@ final class RequestRetriesWorld implements RequestRetries.Driver {
 
   private boolean isFrozen(Node node) {
     return freezes && node.equals(NODES.get(0));
+  }
+
+  private boolean isJoining(Node node) {
+    return joins && node.equals(NODES.get(0));
+  }
+
+  /** How the driver fails a request that names its coordinator. */
+  private DriverException noConnection(Node node) {
+    return bug == Bug.NO_CONNECTION_TAKEN_FOR_NO_QUORUM
+        ? new UnavailableException(node, QUORUM, 2, 1)
+        : AllNodesFailedException.fromErrors(
+            List.of(Map.entry(node, new NodeUnavailableException(node))));
   }
 
   private static ExecutionInfo info(Node coordinator) {
@@ -196,7 +225,9 @@ final class RequestRetriesWorld implements RequestRetries.Driver {
     }
     for (Attempt attempt : inFlight) {
       Node node = attempt.coordinator;
-      if (!isFrozen(node)) {
+      if (isJoining(node)) {
+        choices.add(() -> refuse(attempt, noConnection(node), false));
+      } else if (!isFrozen(node)) {
         choices.add(() -> succeed(attempt));
         choices.add(() -> refuse(attempt, new NodeUnavailableException(node), false));
         choices.add(() ->
