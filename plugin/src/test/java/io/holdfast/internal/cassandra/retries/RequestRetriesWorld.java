@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One write through the real {@link RequestRetries}, with three coordinators and a virtual clock.
- * The first coordinator may be frozen or joining. Each is in a rack of its name. The model leaves out the
- * driver's own retries and its timeout, and gives all timers one length.
+ * The first coordinator may be frozen or joining. Each is in a rack of its name. The model leaves
+ * out the driver's own retries and its timeout, and gives all timers one length.
  */
 final class RequestRetriesWorld implements RequestRetries.Driver {
   enum Kind {
