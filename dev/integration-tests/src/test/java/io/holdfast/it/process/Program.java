@@ -37,7 +37,13 @@ final class Program implements AutoCloseable {
             main,
             folder + File.pathSeparator + System.getProperty("java.class.path"),
             ProcessBuilder.Redirect.PIPE,
-            List.of("-Duser.dir=" + folder, "-Dlogback.configurationFile=" + logging, main));
+            List.of(
+                // As in "Getting started". Without them, Java adds nine lines of warnings.
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-Duser.dir=" + folder,
+                "-Dlogback.configurationFile=" + logging,
+                main));
     jvm.readErrors(lines::add);
     jvm.readAnswers(lines::add, () -> ended.set(true));
   }
