@@ -335,7 +335,8 @@ class MovingOutGuideTest {
             .findFirst()
             .orElseThrow()
             .group(1);
-    Files.copy(PAGE.resolveSibling(link), folder.resolve("MoveOut.java"));
+    Path ofPackage = Files.createDirectories(folder.resolve("io/holdfast/cli/importing"));
+    Files.copy(PAGE.resolveSibling(link), ofPackage.resolve("MoveOut.java"));
     Path output = folder.resolve("output");
     ProcessBuilder shell =
         new ProcessBuilder("sh", "-c", "exec " + block("sh", 0))
