@@ -30,6 +30,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.workflows.Doors.Lock;
 import io.holdfast.it.workflows.Doors.Visit;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.holdfast.workflows.DeadlineStatus;
 import io.holdfast.workflows.ProcessManager;
@@ -328,6 +329,8 @@ abstract class WorkflowsContract extends OutageContract {
     await().until(() -> second.deadlines(name).overdue() >= count && firing.get() > 0);
     assertThat(firing).hasValueLessThanOrEqualTo(256);
     gate.complete(null);
+    // Behind the proxy, each command takes an append of its own: minutes on busy cores.
+    await().atMost(Patience.WHOLE_JOB).until(() -> second.deadlines(name).overdue() == 0);
     assertThat(visitorsAfter(second, Duration.ofMinutes(5))).hasSize(count).doesNotHaveDuplicates();
     assertThat(slots).isNotEmpty().noneMatch(slot -> get(store.streamExists(slot)));
   }
