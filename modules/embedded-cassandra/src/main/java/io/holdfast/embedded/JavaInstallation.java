@@ -126,7 +126,7 @@ record JavaInstallation(Path home, int feature) {
         String banner = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return firstGroup(BANNER, banner);
       } finally {
-        process.destroyForcibly();
+        NodeProcess.killAndWait(process);
       }
     } catch (IOException unusable) {
       return Optional.empty();

@@ -127,6 +127,11 @@ final class NodeProcess {
   /** Kills the node as kill -9 does, even if it is paused, and waits until it has ended. */
   void kill() {
     endRequested = true;
+    killAndWait(process);
+  }
+
+  /** Waits also in an interrupted thread, which stays interrupted. */
+  static void killAndWait(Process process) {
     process.destroyForcibly();
     boolean interrupted = false;
     while (process.isAlive()) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +31,8 @@ class FailedStartTest {
     assertThat(children()).isEqualTo(before);
   }
 
-  @Test
+  /** A process that is killed but not awaited is seen only sometimes. */
+  @RepeatedTest(50)
   void interruptedStartLeavesNoProcessBehind() {
     Set<Long> before = children();
     Thread.currentThread().interrupt();
