@@ -162,7 +162,8 @@ class SeveralNodesTest {
   private static EventStore join(ActorSystem<?> system, String seed) {
     Cluster.get(system).manager().tell(Join.create(AddressFromURIString.parse(seed)));
     EventStore store = EventStore.builder(system).serializer(SERIALIZER).start();
-    await().ignoreExceptions().untilAsserted(() -> get(store.ready()));
+    // The child runs without JUnit, so it would have Awaitility's own limit of ten seconds.
+    await().atMost(Patience.WHOLE_JOB).ignoreExceptions().untilAsserted(() -> get(store.ready()));
     return store;
   }
 
