@@ -46,7 +46,6 @@ jobs:
             target/evidence/
             target/release/*.log
             **/target/surefire-reports/
-            **/target/released-suites/*/*.log
 
   # Versions that the build does not test: see docs/operations/upgrading.md.
   versions:

@@ -27,7 +27,6 @@ final class OptionalLibraries {
           new Library("com/google/crypto/tink/tink", "tink.version"),
           new Library("com/google/errorprone/error_prone_annotations", "error-prone.version"),
           new Library("org/apache/pekko/pekko-projection-core_2.13", "pekko.projection.version"),
-          new Library("org/springframework/boot/spring-boot-health", "spring-boot-4.version"),
           new Library("tools/jackson/core/jackson-core", "jackson3.version"),
           new Library("tools/jackson/core/jackson-databind", "jackson3.version"));
 

@@ -4,7 +4,6 @@ package io.holdfast.test;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
-import static java.util.stream.Collectors.joining;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -91,37 +90,7 @@ public record Release(String commit) {
 
   /** Compiles one Java file, or all that are below a folder, into an existing folder. */
   public static void compile(Path sources, String classPath, Path classes) throws IOException {
-    javac(sources, "-cp", classPath, "-d", classes.toString());
-  }
-
-  /** The folder of one of the release's modules, such as {@code sample-app}. */
-  Path folderOf(String module) throws IOException {
-    return requireNonNull(find(sources(), 3, module + "/pom.xml").get(0).getParent());
-  }
-
-  /** A folder with only the test classes of a module, which are compiled against the release. */
-  Path testClassesOf(String module) throws IOException {
-    Path tests = folderOf(module).resolve("src/test/java");
-    return cached("tests-of-" + module, folder -> compileTests(tests, module, folder));
-  }
-
-  /** Compiles only these sources. They may use all those of the release, and a module's tests. */
-  void compileTests(Path tests, String module, Path classes) throws IOException {
-    String used =
-        Stream.concat(
-                find(sources(), 5, "src/main/java").stream(),
-                Stream.of(folderOf(module).resolve("src/test/java")))
-            .map(Path::toString)
-            .collect(joining(File.pathSeparator));
-    javac(tests, "-sourcepath", used, "-cp", toCompile(), "-d", classes.toString());
-  }
-
-  private static String toCompile() throws IOException {
-    return OptionalLibraries.after(libraries(), root().resolve("pom.xml"));
-  }
-
-  private static void javac(Path sources, String... options) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of(options));
+    List<String> arguments = new ArrayList<>(List.of("-cp", classPath, "-d", classes.toString()));
     arguments.addAll(List.of("-proc:none", "-implicit:none", "-nowarn", "-Xlint:none"));
     arguments.addAll(List.of("-g", "-parameters", "-encoding", "UTF-8"));
     find(sources, Integer.MAX_VALUE, ".java").forEach(file -> arguments.add(file.toString()));
@@ -131,6 +100,15 @@ public record Release(String commit) {
         != 0) {
       throw new IOException(errors.toString(StandardCharsets.UTF_8));
     }
+  }
+
+  /** The folder of one of the release's modules, such as {@code workflows}. */
+  private Path folderOf(String module) throws IOException {
+    return requireNonNull(find(sources(), 3, module + "/pom.xml").get(0).getParent());
+  }
+
+  private static String toCompile() throws IOException {
+    return OptionalLibraries.after(libraries(), root().resolve("pom.xml"));
   }
 
   private static List<Path> find(Path root, int depth, String ending) throws IOException {

@@ -13,7 +13,10 @@ import java.util.TreeSet;
 
 /**
  * A baseline: a sorted text file with one line for each thing that programs may rely on, such as a
- * signature, a setting or a flag. Lines are added, and never changed or removed.
+ * setting, a metric, a flag or an HTTP operation.
+ *
+ * <p>A line may go only if the table "From the previous build" in {@code CHANGELOG.md} has the
+ * upgrade step. Delete such a line by hand: recording never does, so none goes by accident.
  *
  * <p>Any commit may become a release, so a baseline must also list everything that is new. A run
  * with {@code -Dholdfast.released.record} adds those lines.
@@ -54,7 +57,11 @@ public final class Released {
     SortedSet<String> gone = without(released, offered);
     if (!gone.isEmpty()) {
       throw new AssertionError(
-          "Programs may rely on these lines of %s. Restore them, and deprecate what is outdated:%n%s"
+          """
+          Programs may rely on these lines of %s. Restore them. Or, if users gain from the break, \
+          add the upgrade step to "From the previous build" in CHANGELOG.md, and delete the lines:
+          %s\
+          """
               .formatted(file, String.join("\n", gone)));
     }
     SortedSet<String> added = without(offered, released);
@@ -63,7 +70,7 @@ public final class Released {
     }
     if (!isRecording) {
       throw new AssertionError(
-          "%s lacks these lines. If they are to stay for good, run this test with -D%s:%n%s"
+          "%s lacks these lines. If programs may rely on them, run this test with -D%s:%n%s"
               .formatted(file, RECORD, String.join("\n", added)));
     }
     released.addAll(added);

@@ -26,7 +26,7 @@ class ReleasedTest {
   @ValueSource(booleans = {false, true})
   void failsIfALineIsGone(boolean isRecording) {
     assertThatThrownBy(() -> new Released(file, isRecording).check(List.of("--heap", "--seeds")))
-        .hasMessageContaining("Restore them")
+        .hasMessageContainingAll("Restore them", "CHANGELOG.md")
         .hasMessageEndingWith("\n--seed");
     assertThat(file).hasContent("--heap\n--seed\n");
   }

@@ -2,17 +2,11 @@
 package io.holdfast.console;
 
 import com.typesafe.config.ConfigFactory;
-import io.holdfast.test.PublicApi;
 import io.holdfast.test.Released;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class ReleasedApiTest {
-  @Test
-  void keepsAllPublicSignatures() throws Exception {
-    PublicApi.ofModuleWith(HoldfastConsole.class).check(Released.named("api"));
-  }
-
+class ReleasedSettingsTest {
   @Test
   void keepsAllSettings() throws Exception {
     Released.named("settings")
