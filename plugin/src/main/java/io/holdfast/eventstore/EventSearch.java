@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It finds the events that were acknowledged before its first page, and are not deleted. It
  * reads the writer logs for that time range, so its cost does not grow with the store. It also
  * reads those of later imports, and later logs that do not record how old their events can be (see
- * {@code docs/operations/early-builds.md}). If the logs do not cover the range, it reads all
+ * {@code docs/operations/upgrading.md}). If the logs do not cover the range, it reads all
  * streams, and {@linkplain Page#scanReason says so}. It writes nothing.
  *
  * <p>A wrapper of the store cannot filter the results, so the search is rejected unless each
@@ -110,7 +110,7 @@ public final class EventSearch {
 
   /**
    * Reads all streams. Use it for events that were stored with times over a minute in the future,
-   * if their log does not record that; see {@code docs/operations/early-builds.md}.
+   * if their log does not record that; see {@code docs/operations/upgrading.md}.
    */
   public EventSearch inAllStreams() {
     return new EventSearch(query.scanning(), correlationId);

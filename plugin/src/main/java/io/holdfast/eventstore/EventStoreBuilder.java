@@ -49,8 +49,7 @@ public interface EventStoreBuilder {
    * Lets events outlive their personal data. The redacted form of a payload is stored unencrypted,
    * alongside its ciphertext. After the erasure, all readers get that form as an ordinary event,
    * which is {@linkplain StreamDomainEvent#isRedacted flagged}. Events that are already stored stay
-   * as they are. Needs {@link #encryption}. All readers must support redacted forms; see {@code
-   * docs/operations/early-builds.md}.
+   * as they are. Needs {@link #encryption}.
    *
    * @param redact gets the logical type name and the payload of each event that has a subject. It
    *     returns a new object of the same event type without the personal data, or nothing to erase

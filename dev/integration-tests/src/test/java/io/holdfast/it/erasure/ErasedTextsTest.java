@@ -504,11 +504,11 @@ class ErasedTextsTest {
 
     String generation = get(subscription.parked()).get(0).generation().toString();
     String statements =
-        Page.ofDocs("operations/early-builds.md")
+        Page.ofDocs("operations/recovery.md")
             .blocks("sql")
             .get(0)
             .code()
-            .replace("holdfast.", keyspace + ".")
+            .replace("shop.", keyspace + ".")
             .replace("order-mail", name)
             .replace("old-report", name + "-gone")
             .replace("Order|17", stream)

@@ -69,7 +69,7 @@ public final class SearchCommand extends KeyspaceCommand {
   @Option(
       names = "--all-streams",
       description =
-          "Reads all streams. Use it for events that were stored with times in the future, if their log does not record that; see docs/operations/early-builds.md.")
+          "Reads all streams. Use it for events that were stored with times in the future, if their log does not record that; see docs/operations/upgrading.md.")
   private boolean scans;
 
   @Option(names = "--continue", paramLabel = "CURSOR", description = "Resumes a failed search.")

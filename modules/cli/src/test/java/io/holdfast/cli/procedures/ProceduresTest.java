@@ -110,7 +110,7 @@ class ProceduresTest {
       old.run("ready", "subscribe", "append Order|1 Counted", "append Order|2 Counted");
       grantAndRepair();
       datacenters.cql(
-          new Steps("operations/early-builds.md", "### Raising the schema version")
+          new Steps("operations/upgrading.md", "### Raising the schema version")
               .last()
               .replace("TO holdfast", "TO " + OPERATOR));
       List<String> before = feed(old);

@@ -80,7 +80,7 @@ record OperatorChanges(
   CompletionStage<ChangeResult> interrupt() {
     if (!hasCurrentNode()) {
       String text =
-          "The interrupt of subscription '%s' is stored. A node that does not take requests follows it without confirming it; check with holdfast subscriptions list, and upgrade that node (docs/operations/early-builds.md)."
+          "The interrupt of subscription '%s' is stored. A node that does not take requests follows it without confirming it; check with holdfast subscriptions list, and upgrade that node (docs/operations/upgrading.md)."
               .formatted(nodes.name());
       return changes().interrupt().thenApply(done -> new ChangeResult(false, text));
     }

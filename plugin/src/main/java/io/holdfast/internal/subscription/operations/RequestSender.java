@@ -128,7 +128,7 @@ final class RequestSender {
     return acceptedOffer == null
         ? new UnavailableException(
             SubscriptionFailures.ALL_STREAMS,
-            "subscription '%s': no node has taken the request within %s s, so it is withdrawn, and nothing was done. A node must run the subscription. If a node runs it but does not take requests, upgrade that node (docs/operations/early-builds.md)%s"
+            "subscription '%s': no node has taken the request within %s s, so it is withdrawn, and nothing was done. A node must run the subscription. If a node runs it but does not take requests, upgrade that node (docs/operations/upgrading.md)%s"
                 .formatted(name, timeout.toSeconds(), cause))
         : new UnknownOutcomeException(
             SubscriptionFailures.ALL_STREAMS,

@@ -163,7 +163,7 @@ public record SubscriptionNodes(
 
   private UnknownOutcomeException unconfirmed(int instance, Progress report) {
     return unconfirmed(
-        "instance %s has not confirmed it within %s s. It is %s%s. If its handler hangs, interrupt it. A node that does not take requests may follow a change without confirming it; upgrade it (docs/operations/early-builds.md)"
+        "instance %s has not confirmed it within %s s. It is %s%s. If its handler hangs, interrupt it. A node that does not take requests may follow a change without confirming it; upgrade it (docs/operations/upgrading.md)"
             .formatted(
                 instance,
                 timeout.toSeconds(),
