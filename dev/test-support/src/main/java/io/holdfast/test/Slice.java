@@ -14,8 +14,7 @@ import org.junit.platform.launcher.TagFilter;
  * Keeps one slice of the tests that match a tag expression, and all other tests. Surefire cannot
  * select "these tags or these classes" in one run. Public because JUnit creates it by name.
  *
- * <p>{@code .ci/run} sets the system properties. They do not begin with {@code holdfast}, because
- * {@link ReleasedSuite} would pass them on to the tests of a release.
+ * <p>{@code .ci/run} sets the system properties.
  */
 public final class Slice implements PostDiscoveryFilter {
   /** A search shares no setup with the others of its class, and one class takes many minutes. */
