@@ -42,9 +42,9 @@ data class Counted(var name: String, var count: Int) {
   constructor() : this("nobody", 1)
 }
 
-private fun two(type: Class<*>) = JsonEventSerializer.builder().lossless().register("T", type)
+private fun two(type: Class<*>) = JsonEventSerializer.lossless().register("T", type)
 
-private fun three(type: Class<*>) = Jackson3EventSerializer.builder().lossless().register("T", type)
+private fun three(type: Class<*>) = Jackson3EventSerializer.lossless().register("T", type)
 
 private fun EventSerializer.write(payload: Any) = serialize("T", payload).bytes().utf8String()
 

@@ -40,8 +40,8 @@ object Failures {
 
 class PayloadsTest {
   private def both(payload: AnyRef): Seq[EventSerializer] = Seq(
-    JsonEventSerializer.builder().lossless().register("T", payload.getClass).build(),
-    Jackson3EventSerializer.builder().lossless().register("T", payload.getClass).build())
+    JsonEventSerializer.lossless().register("T", payload.getClass).build(),
+    Jackson3EventSerializer.lossless().register("T", payload.getClass).build())
 
   private def assertKept(payload: AnyRef): Unit =
     for (writer <- both(payload); reader <- both(payload))
@@ -79,8 +79,8 @@ class WithOldModule {
 
   @Test
   def onlyScalasClassesAreRefused(): Unit = {
-    assertEquals("[]", JsonEventSerializer.create().serialize("T", java.util.List.of()).bytes.utf8String)
-    assertFails("jackson-module-scala")(JsonEventSerializer.create(classOf[Sold]))
-    assertFails("jackson-module-scala")(JsonEventSerializer.create().serialize("T", Sold(7, "Ann")))
+    assertEquals("[]", JsonEventSerializer.of().serialize("T", java.util.List.of()).bytes.utf8String)
+    assertFails("jackson-module-scala")(JsonEventSerializer.of(classOf[Sold]))
+    assertFails("jackson-module-scala")(JsonEventSerializer.of().serialize("T", Sold(7, "Ann")))
   }
 }

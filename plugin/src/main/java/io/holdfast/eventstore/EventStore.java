@@ -193,7 +193,7 @@ public interface EventStore {
   @Deprecated
   @SuppressWarnings("InlineMeSuggester")
   static EventStore start(ActorSystem<?> system, Class<?>... eventTypes) {
-    return builder(system).serializer(JsonEventSerializer.create(eventTypes)).start();
+    return builder(system).serializer(JsonEventSerializer.of(eventTypes)).start();
   }
 
   /** Configures an event store with your own serializer, id generator, clock or keyspace. */

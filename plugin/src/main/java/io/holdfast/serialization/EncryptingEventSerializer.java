@@ -15,8 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import javax.crypto.SecretKey;
 import org.apache.pekko.util.ByteString;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Encrypts and authenticates the output of another serializer with AES-SIV (RFC 5297) and your own
@@ -25,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * payloads remain readable, so encryption can be turned on at any time. To compress as well, wrap a
  * {@link CompressingEventSerializer} in this serializer.
  *
- * <p>AES-SIV needs {@code com.google.crypto.tink:tink} on the class path.
+ * <p>AES-SIV needs {@code com.google.crypto.tink:tink} on the class path. This serializer also
+ * reads stored payloads of the type {@code application/vnd.holdfast.aes-gcm}.
  *
  * <p>Encryption is deterministic, so that a retried append has the same bytes. An observer can
  * therefore see whether two payloads of the same type and key are equal. The length of a payload is
@@ -38,8 +37,6 @@ import org.slf4j.LoggerFactory;
  * thread-safe if its parts are.
  */
 public final class EncryptingEventSerializer implements EventSerializer {
-  private static final Logger LOG = LoggerFactory.getLogger(EncryptingEventSerializer.class);
-
   private static final int KEY_BYTES = 32;
 
   private static final String KEY = "key";
@@ -64,22 +61,6 @@ public final class EncryptingEventSerializer implements EventSerializer {
   public static EncryptingEventSerializer aesSiv(EventSerializer inner, EncryptionKeys keys) {
     Tink.require();
     return new EncryptingEventSerializer(inner, keys, /* skipDeletedKeys= */ false);
-  }
-
-  /**
-   * Like {@link #aesSiv}, but without Tink it logs a warning, and writes and reads only {@code
-   * application/vnd.holdfast.aes-gcm}, for which one key is sufficient for 2^32 events.
-   *
-   * @deprecated Use {@link #aesSiv}, which reads both formats. If you already have Tink, nothing
-   *     changes. Otherwise add it to all nodes at once, and keep it in a rollback: a node without
-   *     Tink cannot read what a node with it writes.
-   */
-  @Deprecated
-  public static EncryptingEventSerializer of(EventSerializer inner, EncryptionKeys keys) {
-    if (!Tink.IS_PRESENT) {
-      LOG.warn("Payloads are encrypted with AES-GCM, which is deprecated. AES-SIV {}", Tink.NEEDED);
-    }
-    return new EncryptingEventSerializer(inner, keys, false);
   }
 
   /** Returns a copy whose reads leave out events whose key is deleted. */
@@ -126,17 +107,11 @@ public final class EncryptingEventSerializer implements EventSerializer {
     }
     SecretKey key = keys.key(keyId.get()).orElseThrow(() -> deleted(type, keyId.get()));
     String contentType =
-        MediaType.of(Tink.IS_PRESENT ? AES_SIV : AES_GCM)
-            .with(KEY, keyId.get())
-            .with(CONTENT, plain.contentType())
-            .toString();
+        MediaType.of(AES_SIV).with(KEY, keyId.get()).with(CONTENT, plain.contentType()).toString();
     try {
       byte[] header = header(type, contentType);
       byte[] plaintext = plain.bytes().toArrayUnsafe();
-      byte[] encrypted =
-          Tink.IS_PRESENT
-              ? AesSivCipher.encrypt(bytes(key), header, plaintext)
-              : AesGcmCipher.encrypt(bytes(key), header, plaintext);
+      byte[] encrypted = AesSivCipher.encrypt(bytes(key), header, plaintext);
       return new SerializedPayload(contentType, ByteString.fromArrayUnsafe(encrypted));
     } catch (GeneralSecurityException e) {
       throw SerializationException.withSummary(
@@ -196,10 +171,6 @@ public final class EncryptingEventSerializer implements EventSerializer {
 
   private static byte[] decrypt(
       String type, SerializedPayload payload, String keyId, SecretKey key) {
-    if (!Tink.IS_PRESENT && payload.mediaType().equals(AES_SIV)) {
-      throw SerializationException.withSummary(
-          "event type '%s' is encrypted with AES-SIV, which %s".formatted(type, Tink.NEEDED));
-    }
     byte[] header = header(type, payload.contentType());
     byte[] encrypted = payload.bytes().toArrayUnsafe();
     try {

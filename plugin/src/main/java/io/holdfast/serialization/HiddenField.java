@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.serialization;
 
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import io.holdfast.internal.serialization.ObjectFields;
 import io.holdfast.internal.serialization.SameValues;
 import java.lang.reflect.Field;
@@ -20,31 +17,11 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a class has a private {@code cents} and a method {@code cents()}, which Jackson
  * does not take for a getter. An object with 70 comes back with 0, and {@link #isLost} finds that.
  *
- * @param isRead whether Jackson reads a property for it
  * @param accessor its public method, such as {@code cents()}
  */
-record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
-  static HiddenField of(Field field, BeanDescription written, ObjectMapper mapper) {
-    Class<?> owner = written.getBeanClass();
-    List<String> writtenNames =
-        written.findProperties().stream()
-            .filter(BeanPropertyDefinition::couldSerialize)
-            .map(BeanPropertyDefinition::getName)
-            .toList();
-    boolean isRead =
-        mapper.getDeserializationConfig().introspect(written.getType()).findProperties().stream()
-            .filter(BeanPropertyDefinition::couldDeserialize)
-            .filter(property -> !writtenNames.contains(property.getName())) // so the JSON lacks it
-            .anyMatch(property -> maySet(property, field, owner));
-    return new HiddenField(field, isRead, accessor(field, owner));
-  }
-
-  /** A property without a field of its name may set any field of its type. */
-  private static boolean maySet(BeanPropertyDefinition property, Field field, Class<?> owner) {
-    String name = property.getInternalName();
-    return field.getName().equals(name)
-        || (field.getType() == property.getRawPrimaryType()
-            && ObjectFields.all(owner).stream().noneMatch(other -> other.getName().equals(name)));
+record HiddenField(Field field, @Nullable Method accessor) {
+  static HiddenField of(Field field, Class<?> owner) {
+    return new HiddenField(field, accessor(field, owner));
   }
 
   private static @Nullable Method accessor(Field field, Class<?> owner) {
@@ -65,11 +42,6 @@ record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
     boolean mayReturnThis = returned != field.getType() && returned.isAssignableFrom(owner);
     boolean maySet = returned == void.class || mayReturnThis;
     return !maySet && method.getParameterCount() == 0 && !Modifier.isStatic(method.getModifiers());
-  }
-
-  /** Whether a program can see that the field has lost its value. */
-  boolean isVisible() {
-    return isRead || accessor != null;
   }
 
   /** Whether a copy from the JSON lacks the value, and its accessor does not compute it again. */

@@ -79,7 +79,7 @@ final class HiddenFields extends BeanSerializerModifier {
       for (Field field : wanted) {
         // A property stands for one field, so a superclass's field of the same name is hidden.
         if (!written.remove(field.getName())) {
-          hidden.add(HiddenField.of(field, description, mapper));
+          hidden.add(HiddenField.of(field, description.getBeanClass()));
         }
       }
       beans.put(description.getBeanClass(), new Bean(wanted, List.copyOf(hidden)));
@@ -158,7 +158,7 @@ final class HiddenFields extends BeanSerializerModifier {
         .toList();
   }
 
-  List<HiddenField> in(Object owner) {
+  private List<HiddenField> in(Object owner) {
     return bean(owner.getClass()).hidden();
   }
 
@@ -176,36 +176,33 @@ final class HiddenFields extends BeanSerializerModifier {
    * @param copies the {@link #owners} in the payload that was read back from the JSON
    * @param likelyIndex the index of the owner's copy, unless a set has changed its order
    */
-  Optional<Field> lostField(
-      Object owner, List<Object> copies, int likelyIndex, Predicate<HiddenField> isRelevant) {
+  Optional<Field> lostField(Object owner, List<Object> copies, int likelyIndex) {
     Optional<Field> lost = Optional.empty();
     for (int i = 0; i < copies.size(); i++) {
       Object copy = copies.get((likelyIndex + i) % copies.size());
       if (copy.getClass() == owner.getClass()) {
-        Optional<Field> differing = differingField(owner, copy, isRelevant);
+        Optional<Field> differing = differingField(owner, copy);
         if (differing.isEmpty()) {
           return differing;
         }
         lost = lost.or(() -> differing);
       }
     }
-    return lost.or(() -> lostInOwnCopy(owner, isRelevant));
+    return lost.or(() -> lostInOwnCopy(owner));
   }
 
   /** For an owner without a copy of its class: declared as {@code Object}, it is read as a map. */
-  private Optional<Field> lostInOwnCopy(Object owner, Predicate<HiddenField> isRelevant) {
+  private Optional<Field> lostInOwnCopy(Object owner) {
     try {
       return differingField(
-          owner, mapper.readValue(mapper.writeValueAsString(owner), owner.getClass()), isRelevant);
+          owner, mapper.readValue(mapper.writeValueAsString(owner), owner.getClass()));
     } catch (IOException isNeverRead) {
       return Optional.empty();
     }
   }
 
-  private Optional<Field> differingField(
-      Object owner, Object copy, Predicate<HiddenField> isRelevant) {
+  private Optional<Field> differingField(Object owner, Object copy) {
     return in(owner).stream()
-        .filter(isRelevant)
         .filter(field -> field.isLost(owner, copy, this::fieldsToCompare))
         .map(HiddenField::field)
         .findFirst();

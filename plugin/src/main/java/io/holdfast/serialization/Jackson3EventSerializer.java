@@ -42,36 +42,12 @@ public final class Jackson3EventSerializer implements EventSerializer {
 
   /**
    * Configures a serializer that rejects each payload of a registered class that differs from a
-   * copy that is read from its JSON; see {@link JsonEventSerializer#lossless()}.
+   * copy that is read from its JSON; see {@link JsonEventSerializer#lossless()}. It compares fields
+   * only in snapshots, and in classes whose {@code equals} cannot compare copies.
    *
    * @throws IllegalStateException if Jackson 3 is not on the class path
    */
   public static Builder lossless() {
-    return builder().lossless();
-  }
-
-  /**
-   * A serializer for payloads of these types; see {@link Builder#register(Class)}.
-   *
-   * @deprecated Use {@link #of}, which rejects an event that would lose a value, instead of storing
-   *     it with a warning. Both write the same JSON, so you can switch one node at a time, and
-   *     switch back. See {@link JsonEventSerializer#builder()} for what to check first.
-   */
-  @Deprecated
-  public static Jackson3EventSerializer create(Class<?>... types) {
-    return builder().buildWith(types);
-  }
-
-  /**
-   * Configures a serializer.
-   *
-   * @throws IllegalStateException if Jackson 3 is not on the class path
-   * @deprecated Use {@link #lossless()}, which rejects an event that would lose a value, instead of
-   *     storing it with a warning. Both write the same JSON, so you can switch one node at a time,
-   *     and switch back. See {@link JsonEventSerializer#builder()} for what to check first.
-   */
-  @Deprecated
-  public static Builder builder() {
     if (!Jackson.THREE.isPresent()) {
       throw new IllegalStateException(
           "Jackson 3 is not on the class path; add tools.jackson.core:jackson-databind");
@@ -126,37 +102,11 @@ public final class Jackson3EventSerializer implements EventSerializer {
 
   /** Configures a {@link Jackson3EventSerializer}. Not thread-safe. */
   public static final class Builder {
-    @SuppressWarnings("deprecation") // The deprecated factories are not lossless.
-    private final JsonEventSerializer.Builder common = JsonEventSerializer.builder();
-
+    private final JsonEventSerializer.Builder common = JsonEventSerializer.lossless();
     private final List<JacksonModule> modules = new ArrayList<>();
     private @Nullable JsonMapper mapper;
 
     private Builder() {}
-
-    /**
-     * See {@link JsonEventSerializer.Builder#lossless()}.
-     *
-     * @deprecated Start with {@link Jackson3EventSerializer#lossless()}, which has the same effect.
-     */
-    @Deprecated
-    public Builder lossless() {
-      common.lossless();
-      return this;
-    }
-
-    /**
-     * Rejects each payload whose {@code equals} cannot compare it, and that would lose the value of
-     * a field. {@link #lossless} includes this.
-     *
-     * @deprecated Start with {@link Jackson3EventSerializer#lossless()}, which also finds changed
-     *     values, and writes the same JSON.
-     */
-    @Deprecated
-    public Builder strict() {
-      common.strict();
-      return this;
-    }
 
     /**
      * Declares that events and snapshots of this class, or of its subtypes, may differ from their
@@ -197,19 +147,6 @@ public final class Jackson3EventSerializer implements EventSerializer {
     /** See {@link JsonEventSerializer.Builder#register(String, Class, int)}. */
     public Builder register(String name, Class<?> type, int schemaVersion) {
       common.register(name, type, schemaVersion);
-      return this;
-    }
-
-    /**
-     * See {@link JsonEventSerializer.Builder#upcaster(String, int, Upcaster)}.
-     *
-     * @deprecated Use {@link #upcaster(String, int, Set, Upcaster)}. Stored events do not change.
-     *     Name every other type that the upcaster can return: a missing one fails reads, and
-     *     filters and conditions on that type miss the event.
-     */
-    @Deprecated
-    public Builder upcaster(String type, int schemaVersion, Upcaster upcaster) {
-      common.upcaster(type, schemaVersion, upcaster);
       return this;
     }
 

@@ -111,48 +111,9 @@ public final class JsonEventSerializer implements EventSerializer {
    *
    * <p>It also rejects a payload that would lose a field that Jackson does not write, unless the
    * field is transient or ignored, and it refuses classes with annotations that only Jackson 3
-   * knows.
+   * knows; see {@link Builder#allowJackson3Annotations}.
    */
   public static Builder lossless() {
-    return new Builder().lossless();
-  }
-
-  /**
-   * A serializer without registered types: it reads every payload as a {@link JsonNode}.
-   *
-   * @deprecated Use {@link #of} without types, which writes the same JSON.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public static JsonEventSerializer create() {
-    return builder().build();
-  }
-
-  /**
-   * Like {@link #of}, but with the checks of {@link #builder()}.
-   *
-   * @deprecated Use {@link #of}, which rejects an event that would lose a value, instead of storing
-   *     it with a warning. Both write the same JSON, so you can switch one node at a time, and
-   *     switch back. See {@link #builder()} for what to check first.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public static JsonEventSerializer create(Class<?>... types) {
-    return builder().buildWith(types);
-  }
-
-  /**
-   * Configures a serializer that stores most events that lose a value, and warns once per class.
-   *
-   * @deprecated Use {@link #lossless()}, which rejects such events. Both write the same JSON, so
-   *     you can switch one node at a time, and switch back. First test that each of your event
-   *     classes can still be appended: fix those that lose a value, or name them in {@link
-   *     Builder#allowLoss}. A class with annotations that only Jackson 3 knows needs {@link
-   *     Jackson3EventSerializer} or a mix-in.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public static Builder builder() {
     return new Builder();
   }
 
@@ -386,54 +347,29 @@ public final class JsonEventSerializer implements EventSerializer {
     private Upcasters upcasters = Upcasters.none();
 
     private final Set<Class<?>> lossy = new HashSet<>();
-    private JsonLossCheck.Level level = JsonLossCheck.Level.LENIENT;
+    private boolean allowsJackson3Annotations;
     private boolean detectsModules = true;
 
     private Builder() {}
 
     /**
-     * Rejects each payload that would lose the value of a field that Jackson does not write, unless
-     * the field is transient or ignored. {@link #lossless} includes this. Without this option, such
-     * a loss is rejected only if Jackson reads the field or if it has a public accessor. Other
-     * losses are logged once per class.
-     *
-     * <p>Snapshots are always checked in this way. A field with a public accessor counts as kept if
-     * the accessor returns the same value; the check calls no other method. With Jackson 3, fields
-     * are compared only in snapshots, and in classes whose {@code equals} cannot compare copies.
-     *
-     * @deprecated Start with {@link JsonEventSerializer#lossless()}, which also finds changed
-     *     values, and writes the same JSON.
-     */
-    @Deprecated
-    public Builder strict() {
-      if (level == JsonLossCheck.Level.LENIENT) {
-        level = JsonLossCheck.Level.STRICT;
-      }
-      return this;
-    }
-
-    /**
-     * Rejects each payload of a registered class that differs from a copy that is read from its
-     * JSON. The payload's {@code equals} decides; if even two copies are not equal, the fields do.
-     * Also refuses classes with Jackson 3 annotations, and includes {@link #strict}. Without this
-     * option, a difference that {@code equals} finds is logged once per class, and rejects only
-     * snapshots.
-     *
-     * @deprecated Start with {@link JsonEventSerializer#lossless()}, which has the same effect.
-     */
-    @Deprecated
-    public Builder lossless() {
-      level = JsonLossCheck.Level.LOSSLESS;
-      return this;
-    }
-
-    /**
      * Declares that events and snapshots of this class, or of its subtypes, need not equal their
      * copies, for example because a value is masked. Fields that Jackson does not write are still
-     * checked.
+     * checked; such a field counts as kept if its public accessor returns the same value.
      */
     public Builder allowLoss(Class<?> type) {
       lossy.add(requireNonNull(type, "type"));
+      return this;
+    }
+
+    /**
+     * Accepts classes with annotations that only Jackson 3 knows, and logs one warning per class.
+     * These annotations have no effect, so a value that one of them masks is written in plaintext.
+     * Use this option if stored events were written without their effect. Otherwise use {@link
+     * Jackson3EventSerializer}.
+     */
+    public Builder allowJackson3Annotations() {
+      allowsJackson3Annotations = true;
       return this;
     }
 
@@ -547,31 +483,9 @@ public final class JsonEventSerializer implements EventSerializer {
      * Registers an upcaster for the events of one type that are stored with one schema version. The
      * type does not need to have a class any more.
      *
-     * <p>This upcaster may return any type, so each filter, query and condition on types must
-     * convert its events:
-     *
-     * <ul>
-     *   <li>If one of these events is unreadable, readers fail, and appends with such a condition
-     *       are rejected.
-     *   <li>If one is erased, readers skip it, and appends with a condition on types are rejected.
-     *   <li>If one is appended while a condition is checked, the check begins again. After at most
-     *       100 checks, the append fails as unavailable.
-     * </ul>
-     *
-     * @throws IllegalArgumentException if the type and version already have an upcaster
-     * @deprecated Use {@link #upcaster(String, int, Set, Upcaster)}. Stored events do not change.
-     *     Name every other type that the upcaster can return: a missing one fails reads, and
-     *     filters and conditions on that type miss the event.
-     */
-    @Deprecated
-    public Builder upcaster(String type, int schemaVersion, Upcaster upcaster) {
-      return upcaster(new TypeChange(type, schemaVersion, Optional.empty()), upcaster);
-    }
-
-    /**
-     * Registers an upcaster that declares which other types it produces. Filters, queries and
-     * conditions then read its events only if they ask for one of these types. An event for which
-     * it returns an undeclared type cannot be read.
+     * <p>The upcaster declares which other types it produces. Filters, queries and conditions then
+     * read its events only if they ask for one of these types. An event for which it returns an
+     * undeclared type cannot be read.
      *
      * @param produces empty if the upcaster keeps a type that has a class, or drops the event. To
      *     keep a type without a class, name it here; otherwise its erased events count as dropped
@@ -579,11 +493,7 @@ public final class JsonEventSerializer implements EventSerializer {
      */
     public Builder upcaster(
         String type, int schemaVersion, Set<String> produces, Upcaster upcaster) {
-      requireNonNull(produces, "produces");
-      return upcaster(new TypeChange(type, schemaVersion, Optional.of(produces)), upcaster);
-    }
-
-    private Builder upcaster(TypeChange change, Upcaster upcaster) {
+      TypeChange change = new TypeChange(type, schemaVersion, produces);
       upcasters = upcasters.with(change, requireNonNull(upcaster, "upcaster"));
       return this;
     }
@@ -613,9 +523,9 @@ public final class JsonEventSerializer implements EventSerializer {
     public JsonEventSerializer build() {
       schemaVersions.forEach(this::checkEarlierVersions);
       ForeignAnnotations foreign =
-          level == JsonLossCheck.Level.LOSSLESS
-              ? ForeignAnnotations.refusing(Jackson.TWO)
-              : ForeignAnnotations.warning(Jackson.TWO, LOG);
+          allowsJackson3Annotations
+              ? ForeignAnnotations.warning(Jackson.TWO, LOG)
+              : ForeignAnnotations.refusing(Jackson.TWO);
       ObjectMapper complete = mapperWithModules(foreign);
       HiddenFields hiddenFields = HiddenFields.of(complete);
       Set<String> alwaysChecked = new HashSet<>();
@@ -631,7 +541,7 @@ public final class JsonEventSerializer implements EventSerializer {
       });
       refusals.values().forEach(refusal -> LOG.warn("{}", refusal));
       Jackson2Binding binding = new Jackson2Binding(complete); // for both trees and objects
-      JsonLossCheck lossCheck = new JsonLossCheck(level, lossy, alwaysChecked, hiddenFields);
+      JsonLossCheck lossCheck = new JsonLossCheck(lossy, alwaysChecked, hiddenFields);
       return new JsonEventSerializer(this, binding, binding, lossCheck, refusals);
     }
 
@@ -648,8 +558,7 @@ public final class JsonEventSerializer implements EventSerializer {
       schemaVersions.forEach(this::checkEarlierVersions);
       classes.values().forEach(check);
       Set<String> alwaysChecked = classes.keySet();
-      JsonLossCheck lossCheck =
-          new JsonLossCheck(level, lossy, alwaysChecked, /* hiddenFields= */ null);
+      JsonLossCheck lossCheck = new JsonLossCheck(lossy, alwaysChecked, /* hiddenFields= */ null);
       return new JsonEventSerializer(this, trees, objects, lossCheck, /* refusals= */ Map.of());
     }
 

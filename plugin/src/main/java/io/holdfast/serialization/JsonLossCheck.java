@@ -17,15 +17,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Finds values that a payload loses in JSON, and decides whether to reject it. Thread-safe.
+ * Rejects a payload that loses values in JSON. Thread-safe.
  *
  * <p>Jackson can drop or change a value without an error, and a stored event cannot be repaired. So
  * this class reads a copy from the JSON, and compares it with the payload. For example, {@code
@@ -41,19 +38,10 @@ import org.slf4j.LoggerFactory;
  * cannot be compared pass.
  */
 final class JsonLossCheck {
-  private static final Logger LOG = LoggerFactory.getLogger(JsonEventSerializer.class);
-
   /** A shape is the structure of JSON without its values. Further shapes are checked each time. */
   private static final int MAX_SHAPES = 10_000;
 
   private static final int MAX_SHOWN_CHARS = 100;
-
-  /** Which losses reject an event. Each loss rejects a snapshot, through {@link StrictWrites}. */
-  enum Level {
-    LENIENT, // Changed JSON, and lost fields that are "visible": read by Jackson or an accessor.
-    STRICT, // Also all other lost fields, and those that differ in a comparison field by field.
-    LOSSLESS // Also each copy that equals() finds different.
-  }
 
   private enum Equality {
     EQUAL,
@@ -71,13 +59,10 @@ final class JsonLossCheck {
 
   private record TypedShape(String type, long shape) {}
 
-  private final Level level;
   private final Set<Class<?>> lossyClasses;
   private final Set<String> openTypes;
   private final @Nullable HiddenFields hiddenFields;
   private final Set<TypedShape> passedShapes = ConcurrentHashMap.newKeySet();
-  private final Set<Class<?>> warnedPayloads = ConcurrentHashMap.newKeySet();
-  private final Set<Class<?>> warnedOfFields = ConcurrentHashMap.newKeySet();
 
   /**
    * @param lossyClasses the classes that lose something on purpose
@@ -85,11 +70,7 @@ final class JsonLossCheck {
    * @param hiddenFields null with Jackson 3
    */
   JsonLossCheck(
-      Level level,
-      Set<Class<?>> lossyClasses,
-      Set<String> openTypes,
-      @Nullable HiddenFields hiddenFields) {
-    this.level = level;
+      Set<Class<?>> lossyClasses, Set<String> openTypes, @Nullable HiddenFields hiddenFields) {
     this.lossyClasses = Set.copyOf(lossyClasses);
     this.openTypes = Set.copyOf(openTypes);
     this.hiddenFields = hiddenFields;
@@ -158,8 +139,7 @@ final class JsonLossCheck {
     return text.length() <= MAX_SHOWN_CHARS ? text : text.substring(0, MAX_SHOWN_CHARS) + "…";
   }
 
-  /** Rejects a lost field if the {@link Level} says so. Otherwise warns, once for each class. */
-  private void compareHiddenFields(
+  private static void compareHiddenFields(
       HiddenFields fields, Written written, Object copy, boolean haveGettersRun) {
     List<Object> objects = fields.owners(written.payload()); // those that have hidden fields
     if (objects.isEmpty()) {
@@ -168,30 +148,15 @@ final class JsonLossCheck {
     // A getter or an accessor may fill a cache in the copy, and mislead the next comparison.
     boolean needsOwnCopy = haveGettersRun || objects.stream().anyMatch(fields::hasAccessor);
     List<Object> copies = fields.owners(needsOwnCopy ? written.read().get() : copy);
-    Predicate<HiddenField> isRejected = field -> field.isVisible() || isEnforced(Level.STRICT);
     for (int i = 0; i < objects.size(); i++) {
       Object object = objects.get(i); // Its copy has the same index, unless a set is reordered.
-      Field lost = fields.lostField(object, copies, i, isRejected).orElse(null);
+      Field lost = fields.lostField(object, copies, i).orElse(null);
       if (lost != null) {
         throw SerializationException.withSummary(
             written.wouldLose(
                 "the field '%s' of %s, which Jackson does not write; add a getter or @JsonProperty, or make the field transient if it need not be stored"
                     .formatted(lost.getName(), lost.getDeclaringClass().getName())));
       }
-      if (!warnedOfFields.contains(object.getClass())
-          && fields.lostField(object, copies, i, isRejected.negate()).isPresent()) {
-        warnOnce(written, object.getClass(), fields.in(object));
-      }
-    }
-  }
-
-  private void warnOnce(Written written, Class<?> type, List<HiddenField> hidden) {
-    if (warnedOfFields.add(type)) {
-      LOG.warn(
-          "Events of type '{}' lose a value, because Jackson does not write the fields {} of {}; add a getter or @JsonProperty, or make a field transient if it need not be stored. JsonEventSerializer.lossless() rejects such events",
-          written.type(),
-          hidden.stream().map(one -> one.field().getName()).toList(),
-          type.getName());
     }
   }
 
@@ -203,12 +168,12 @@ final class JsonLossCheck {
     Equality equality = askEquals(payload, copy, written.read());
     if (equality == Equality.DIFFERENT) {
       if (!mayDifferInFractions(payload) || !SameValues.apartFromFractions(payload, copy)) {
-        rejectOrWarn(written, copy, ObjectFields::data, isEnforced(Level.LOSSLESS));
+        throw differs(written, copy, ObjectFields::data);
       }
     } else if (needsFieldComparison(equality)
         && !Language.SCALA.has(payload.getClass()) // Its equal collections may differ in fields.
         && SameValues.differ(payload, copy, Constructors::storedFields)) {
-      rejectOrWarn(written, copy, Constructors::storedFields, isEnforced(Level.STRICT));
+      throw differs(written, copy, Constructors::storedFields);
     }
   }
 
@@ -223,9 +188,7 @@ final class JsonLossCheck {
    * {@code equals} of a state may compare only its id.
    */
   private boolean needsFieldComparison(Equality equality) {
-    return hiddenFields != null // Jackson 2
-        ? equality == Equality.UNKNOWN && level == Level.LOSSLESS
-        : equality == Equality.UNKNOWN || StrictWrites.areRequested();
+    return equality == Equality.UNKNOWN || (hiddenFields == null && StrictWrites.areRequested());
   }
 
   /** A second copy tests {@code equals} itself: with an array, even two copies are not equal. */
@@ -242,30 +205,19 @@ final class JsonLossCheck {
     }
   }
 
-  private boolean isEnforced(Level needed) {
-    return level.compareTo(needed) >= 0 || StrictWrites.areRequested(); // true for a snapshot
-  }
-
   /** Quotes no value, because the payload may belong to a subject. */
-  private void rejectOrWarn(
-      Written written, Object copy, Function<Class<?>, List<Field>> fields, boolean rejects) {
-    if (!rejects && !warnedPayloads.add(written.payload().getClass())) {
-      return;
-    }
+  private static SerializationException differs(
+      Written written, Object copy, Function<Class<?>, List<Field>> fields) {
     String remedy =
         Language.SCALA.has(written.payload().getClass())
             ? "Scala hides primitive type arguments from Jackson: annotate a Map[Int, _] with @JsonDeserialize(keyAs = classOf[java.lang.Integer]), and an Option[Long] or a Seq[Long] with @JsonDeserialize(contentAs = classOf[java.lang.Long])"
             : "Look for a value without a getter, for a @JsonIgnore that hides another property of its name, and for a component of type Object or Number, or a map of objects, in which a small Long comes back as an Integer";
     String field = SameValues.differingField(written.payload(), copy, fields);
-    String message =
+    return SerializationException.withSummary(
         "%s: a copy that is read from its JSON differs from it%s. %s. If the loss is intended, name the class in the serializer's allowLoss(…)"
             .formatted(
                 written.wouldLose("something"),
                 field.isEmpty() ? "" : " in the field '%s'".formatted(field),
-                remedy);
-    if (rejects) {
-      throw SerializationException.withSummary(message);
-    }
-    LOG.warn("A {}. Such events are stored; the serializer's lossless() rejects them", message);
+                remedy));
   }
 }

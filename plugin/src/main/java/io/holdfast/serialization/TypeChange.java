@@ -3,7 +3,6 @@ package io.holdfast.serialization;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -12,12 +11,11 @@ import java.util.Set;
  * @param type the logical type name before the change
  * @param schemaVersion the schema version that is changed, from 1; ignored for payloads that are
  *     not JSON
- * @param produces the other types that such an event may become in this step; empty if they are not
- *     known, and the event must be read to find out
+ * @param produces the other types that such an event may become in this step
  */
-public record TypeChange(String type, int schemaVersion, Optional<Set<String>> produces) {
+public record TypeChange(String type, int schemaVersion, Set<String> produces) {
   public TypeChange {
     requireNonNull(type, "type");
-    produces = requireNonNull(produces, "produces").map(Set::copyOf);
+    produces = Set.copyOf(requireNonNull(produces, "produces"));
   }
 }

@@ -77,7 +77,7 @@ final class Upcasters {
     Set<String> known = new HashSet<>(registered);
     upcasters.keySet().forEach(source -> known.add(source.type()));
     for (TypeChange change : typeChanges()) {
-      for (String result : change.produces().orElse(Set.of())) {
+      for (String result : change.produces()) {
         if (!known.contains(result)) {
           LOG.warn(
               "The upcaster of '{}' declares the type '{}', which has neither a class nor an upcaster. If it returns another type, queries and filters miss these events; declare that type",
@@ -108,7 +108,7 @@ final class Upcasters {
   /**
    * Whether a chain of upcasters may turn this type into an event. An upcaster may raise only the
    * version without declaring that, so those of all versions count. In doubt the answer is yes: for
-   * a type without upcasters, an undeclared result, or a cycle back to a type in {@code path}.
+   * a type without upcasters, or a cycle back to a type in {@code path}.
    */
   private boolean mayBeRead(String type, Predicate<String> hasClass, Set<String> path) {
     List<TypeChange> changes =
@@ -117,8 +117,7 @@ final class Upcasters {
       return true;
     }
     for (TypeChange change : changes) {
-      Set<String> produced = change.produces().orElse(null);
-      if (produced == null || produced.stream().anyMatch(next -> mayBeRead(next, hasClass, path))) {
+      if (change.produces().stream().anyMatch(next -> mayBeRead(next, hasClass, path))) {
         return true;
       }
     }
@@ -175,9 +174,9 @@ final class Upcasters {
           "the upcaster of %s returned the same type and version; it must change one of them"
               .formatted(source));
     }
-    Set<String> declared = step.change().produces().orElse(null);
+    Set<String> declared = step.change().produces();
     boolean keepsType = result.type().equals(source.type());
-    if (!keepsType && declared != null && !declared.contains(result.type())) {
+    if (!keepsType && !declared.contains(result.type())) {
       throw SerializationException.withSummary(
           "the upcaster of %s returned type '%s', but declares only %s; add the type where the upcaster is registered"
               .formatted(source, result.type(), new TreeSet<>(declared)));

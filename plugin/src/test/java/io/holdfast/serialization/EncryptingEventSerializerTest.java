@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.OptionalLibrary;
-import io.holdfast.serialization.compat.FormerSerializers;
 import java.net.URLClassLoader;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -125,15 +124,7 @@ class EncryptingEventSerializerTest {
   public static final class WithoutTink implements Runnable {
     @Override
     public void run() {
-      EventSerializer serializer =
-          FormerSerializers.encrypting(JsonEventSerializer.of(Noted.class), new Keys());
-      assertThat(serializer.serialize("Noted", HELLO)).isEqualTo(OF_EARLIER_BUILD);
-      assertThat(serializer.deserialize("Noted", OF_EARLIER_BUILD))
-          .containsExactly(new TypedPayload("Noted", HELLO));
-      SerializedPayload siv = payload("application/vnd.holdfast.aes-siv; key=k1; content=a", "00");
-      assertThatExceptionOfType(SerializationException.class)
-          .isThrownBy(() -> serializer.deserialize("Noted", siv))
-          .withMessageContaining("com.google.crypto.tink:tink");
+      EventSerializer serializer = JsonEventSerializer.of(Noted.class);
       assertThatThrownBy(() -> EncryptingEventSerializer.aesSiv(serializer, new Keys()))
           .hasMessageContaining("com.google.crypto.tink:tink");
       assertThatThrownBy(() -> MasterKey.ofEnvironment("PATH"))
@@ -142,7 +133,7 @@ class EncryptingEventSerializerTest {
   }
 
   @Test
-  void writesTheBytesOfEarlierBuildsWithoutTink() throws Exception {
+  void refusesToStartWithoutTink() throws Exception {
     try (URLClassLoader without = OptionalLibrary.without("tink-")) {
       Class<?> test = without.loadClass(WithoutTink.class.getName());
       test.asSubclass(Runnable.class).getConstructor().newInstance().run();

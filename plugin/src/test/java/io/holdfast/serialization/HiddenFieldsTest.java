@@ -4,16 +4,19 @@ package io.holdfast.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.holdfast.serialization.compat.FormerSerializers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Fields that Jackson does not write. */
@@ -113,8 +116,8 @@ class HiddenFieldsTest {
       EventSerializer serializer = serializer(harmless.getClass());
       if (harmless instanceof Any || harmless instanceof Base) {
         assertRefused(serializer, lossy, "cents");
-        // Here any voucher loses its class, which only the deprecated serializer accepts.
-        serializer = FormerSerializers.lenient(harmless.getClass());
+        // Here any voucher loses its class.
+        serializer = Serializers.JACKSON_2.allowingLoss(harmless.getClass());
       }
       serializer.serialize("T", harmless); // The next one has the same JSON.
       assertRefused(serializer, lossy, "cents");
@@ -134,23 +137,88 @@ class HiddenFieldsTest {
 
   @Test
   void refusesTheLossOfAFieldWithoutAnAccessor() {
-    for (EventSerializer strict :
-        List.of(serializer(Switched.class), FormerSerializers.strict(Switched.class))) {
-      strict.serialize("T", new Switched());
-      Switched off = new Switched();
-      off.active = false;
-      assertRefused(strict, off, "active");
-      Switched used = new Switched();
-      used.use();
-      assertRefused(strict, used, "uses");
+    EventSerializer serializer = serializer(Switched.class);
+    serializer.serialize("T", new Switched());
+    Switched off = new Switched();
+    off.active = false;
+    assertRefused(serializer, off, "active");
+    Switched used = new Switched();
+    used.use();
+    assertRefused(serializer, used, "uses");
+  }
+
+  static class Line {
+    public int cents;
+    private @Nullable Invoice invoice;
+  }
+
+  @JsonIgnoreProperties("named")
+  static class Invoice {
+    private final Object lock = new Object();
+    private List<Line> mLines = List.of();
+    private int count;
+    private transient int passing;
+    @JsonIgnore private int ignored;
+    private int named;
+    private int byGetter;
+
+    @JsonProperty(access = JsonProperty.Access.WRITE_ONLY)
+    private int secret;
+
+    public List<Line> getLines() {
+      return mLines;
+    }
+
+    public void setLines(List<Line> lines) {
+      mLines = new ArrayList<>(lines);
+      count = lines.size();
+      lines.forEach(line -> line.invoice = this);
+    }
+
+    @JsonIgnore
+    public int getByGetter() {
+      return byGetter;
     }
   }
 
   @Test
-  void readsWhatIsStored() {
-    SerializedPayload stored = SerializedPayload.json(1, ByteString.fromString("{\"code\":\"v\"}"));
-    assertThat(serializer(Voucher.class).deserialize("T", stored).get(0).payload())
-        .isInstanceOf(Voucher.class);
+  void acceptsFieldsThatAreIgnoredOrComputedAgain() {
+    Line line = new Line();
+    line.cents = 5;
+    Invoice invoice = new Invoice();
+    invoice.setLines(List.of(line));
+    invoice.passing = 1;
+    invoice.ignored = 2;
+    invoice.named = 3;
+    invoice.byGetter = 4;
+    invoice.secret = 5;
+    assertThat(Serializers.JACKSON_2.allowingLoss(Invoice.class).serialize("T", invoice))
+        .isEqualTo(Serializers.stored("{\"lines\":[{\"cents\":5}]}"));
+  }
+
+  static class Billed extends Coded {
+    static final AtomicInteger DRAWN = new AtomicInteger();
+
+    private @Nullable String label;
+
+    public String label() {
+      if (label == null) {
+        label = "bill " + getCode();
+      }
+      return label;
+    }
+
+    public String drawReceiptNumber() {
+      return "no. " + DRAWN.incrementAndGet();
+    }
+  }
+
+  @Test
+  void callsNoMethodButTheAccessor() {
+    Billed billed = new Billed();
+    assertThat(billed.label()).isEqualTo("bill v");
+    Serializers.JACKSON_2.allowingLoss(Billed.class).serialize("T", billed);
+    assertThat(Billed.DRAWN).hasValue(0);
   }
 
   static class Found extends Coded {

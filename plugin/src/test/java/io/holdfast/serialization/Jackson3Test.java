@@ -169,7 +169,7 @@ class Jackson3Test {
   @ParameterizedTest
   @EnumSource
   void writesTreesOfBothVersions(Serializers jackson) {
-    EventSerializer serializer = jackson.strict(Any.class);
+    EventSerializer serializer = jackson.allowingLoss(Any.class);
     for (Object tree : List.of(TREE, StoredJson.tree(ByteString.fromString("[1]")))) {
       assertThat(serializer.serialize("Other", tree)).isEqualTo(stored("[1]"));
       assertThat(serializer.serialize("T", new Any(tree))).isEqualTo(stored("{\"value\":[1]}"));
@@ -200,18 +200,19 @@ class Jackson3Test {
 
     assertThat(serializer.serialize("Card", new Card("1234")))
         .isEqualTo(stored("{\"pin\":\"****\"}"));
-    assertThat(JACKSON_3.strict(Card.class).serialize("T", new Card("1234")).bytes().utf8String())
-        .isEqualTo("{\"pin\":\"****\"}");
     assertThat(JACKSON_3.write(new Paid("Ann", 500)))
         .isEqualTo("{\"customer_name\":\"Ann\",\"amount_cents\":500}");
+  }
+
+  private static EventSerializer allowingJackson3(Class<?> type) {
+    return JsonEventSerializer.lossless().allowJackson3Annotations().register("T", type).build();
   }
 
   @ParameterizedTest
   @EnumSource
   void readsTheNamesOfBothVersions(Serializers jackson) {
-    // With Jackson 2, only the deprecated serializer accepts this class.
     EventSerializer serializer =
-        jackson == JACKSON_2 ? jackson.strict(Paid.class) : jackson.lossless(Paid.class);
+        jackson == JACKSON_2 ? allowingJackson3(Paid.class) : jackson.lossless(Paid.class);
     assertThat(
             List.of(
                 "{\"customer_name\":\"Ann\",\"amount_cents\":500}",
@@ -223,13 +224,13 @@ class Jackson3Test {
   @ParameterizedTest
   @ValueSource(classes = {Card.class, Wallet.class, Paid.class})
   void jackson2NamesTheRemedyAtStart(Class<?> type) {
-    assertThat(warningsOf(() -> JACKSON_2.strict(type)))
+    assertThat(warningsOf(() -> allowingJackson3(type)))
         .singleElement()
         .asString()
         .contains("Jackson 3's @Json", "Jackson3EventSerializer");
     assertThatThrownBy(() -> JACKSON_2.lossless(type))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("Jackson3EventSerializer");
+        .hasMessageContainingAll("Jackson3EventSerializer", "allowJackson3Annotations()");
   }
 
   @Test

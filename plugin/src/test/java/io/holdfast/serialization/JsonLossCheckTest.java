@@ -2,7 +2,6 @@
 package io.holdfast.serialization;
 
 import static io.holdfast.serialization.Serializers.stored;
-import static io.holdfast.serialization.Serializers.warningsOf;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -87,20 +86,6 @@ class JsonLossCheckTest {
         .isEqualTo(stored("{\"image\":\"AQ==\",\"tags\":[\"a\",\"b\"]}"));
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void warnsOnceOfEventsAndRejectsEachSnapshot(Serializers jackson) {
-    EventSerializer serializer = jackson.strict(Any.class);
-    assertThat(warningsOf(() -> serializer.serialize("T", new Any(1)))).isEmpty();
-    assertThat(warningsOf(() -> serializer.serialize("T", new Any(1L))))
-        .singleElement()
-        .asString()
-        .contains(Any.class.getName(), "lossless()");
-    assertThat(warningsOf(() -> serializer.serialize("T", new Any(2L)))).isEmpty();
-    assertThatThrownBy(() -> StrictWrites.during(() -> serializer.serialize("T", new Any(1L))))
-        .hasMessageContaining("would lose");
-  }
-
   @Test
   void acceptsALossThatIsAllowed() throws Exception {
     EventSerializer serializer =
@@ -134,7 +119,7 @@ class JsonLossCheckTest {
 
   @Test
   void findsALossAlthoughAnAccessorChangesTheCopy() {
-    EventSerializer serializer = Serializers.JACKSON_2.strict(Labelled.class);
+    EventSerializer serializer = Serializers.JACKSON_2.lossless(Labelled.class);
     Labelled state = new Labelled();
     assertThat(state.label()).isEqualTo("computed");
     for (int i = 0; i < 2; i++) { // The second time, the shape is known.

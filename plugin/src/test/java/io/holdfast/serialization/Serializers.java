@@ -4,7 +4,6 @@ package io.holdfast.serialization;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.holdfast.serialization.compat.FormerSerializers;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.LoggerFactory;
@@ -14,10 +13,10 @@ enum Serializers {
   JACKSON_2,
   JACKSON_3;
 
-  EventSerializer strict(Class<?> type) {
+  EventSerializer allowingLoss(Class<?> type) {
     return this == JACKSON_2
-        ? FormerSerializers.strict(type)
-        : FormerSerializers.strictWithJackson3(type);
+        ? JsonEventSerializer.lossless().allowLoss(type).register("T", type).build()
+        : Jackson3EventSerializer.lossless().allowLoss(type).register("T", type).build();
   }
 
   EventSerializer lossless(Class<?> type) {

@@ -70,7 +70,7 @@ class ServiceTest {
       await(tills(context).handle("2", 500L));
 
       EventStore trees =
-          EventStore.builder(context.getBean(ActorSystem.class)).serializer(Jackson3EventSerializer.create()).start();
+          EventStore.builder(context.getBean(ActorSystem.class)).serializer(Jackson3EventSerializer.of()).start();
       var event = await(trees.readLastEvent("Till|2")).orElseThrow();
       assertEquals("{\"amount_cents\":500}", event.payload().toString());
       assertEquals(
@@ -81,8 +81,8 @@ class ServiceTest {
   @Test
   void bothSerializersTakeLomboksValues() {
     for (Object value : List.of(new Takings(1, 2), new Renamed("Ann"))) {
-      var two = JsonEventSerializer.builder().lossless().register("T", value.getClass()).build();
-      var three = Jackson3EventSerializer.builder().lossless().register("T", value.getClass()).build();
+      var two = JsonEventSerializer.lossless().register("T", value.getClass()).build();
+      var three = Jackson3EventSerializer.lossless().register("T", value.getClass()).build();
       assertEquals(value, two.deserialize("T", three.serialize("T", value)).get(0).payload());
       assertEquals(value, three.deserialize("T", two.serialize("T", value)).get(0).payload());
     }

@@ -51,22 +51,16 @@ final class ActorContents {
           "org.apache.pekko.serialization.StringSerializer",
           "text/plain; charset=utf-8");
 
-  @SuppressWarnings("deprecation") // Holdfast never reads this JSON back.
-  private static final EventSerializer BY_GETTERS = JsonEventSerializer.create();
-
-  @SuppressWarnings("deprecation") // Holdfast never reads this JSON back.
+  // The classes of actors' events are written for Pekko, which may use Jackson 3.
+  private static final EventSerializer BY_GETTERS =
+      JsonEventSerializer.lossless().allowJackson3Annotations().build();
   private static final EventSerializer WITH_FIELDS =
-      JsonEventSerializer.builder().module(new AllFields()).build();
+      JsonEventSerializer.lossless().allowJackson3Annotations().module(new AllFields()).build();
 
   private final Serialization pekko;
-  private final boolean prefersJson;
 
-  /**
-   * @param prefersJson whether consumers expect JSON, whichever format is stored
-   */
-  ActorContents(ActorSystem<?> system, boolean prefersJson) {
+  ActorContents(ActorSystem<?> system) {
     this.pekko = SerializationExtension.get(system);
-    this.prefersJson = prefersJson;
   }
 
   /** Replaces the payload of an actor's event with one like that of a stream's event. */
@@ -90,7 +84,7 @@ final class ActorContents {
                 .isMigratedTo(Manifest.parse(Serializers.manifestFor(serializer, event.object())));
     return isMigrated
         ? write(type, event.object())
-        : content(type, event.object(), serializer, stored.bytes().toArrayUnsafe());
+        : content(serializer, stored.bytes().toArrayUnsafe());
   }
 
   /** An object as Pekko would store it; as JSON if no serializer is bound to its class. */
@@ -100,7 +94,7 @@ final class ActorContents {
             || serializer instanceof DisabledJavaSerializer
             || serializer instanceof JavaSerializer
         ? json(type, object)
-        : content(type, object, serializer, pekko.serialize(object).get());
+        : content(serializer, pekko.serialize(object).get());
   }
 
   private @Nullable Serializer boundTo(Object object) {
@@ -111,21 +105,10 @@ final class ActorContents {
     }
   }
 
-  private SerializedPayload content(
-      String type, Object object, Serializer serializer, byte[] bytes) {
-    SerializedPayload stored =
-        new SerializedPayload(
-            contentType(serializer),
-            ByteString.fromArrayUnsafe(
-                isJackson(serializer) ? decompress(serializer, bytes) : bytes));
-    if (!prefersJson || stored.isJson()) {
-      return stored;
-    }
-    try {
-      return json(type, object);
-    } catch (SerializationException hasNoJsonForm) {
-      return stored;
-    }
+  private static SerializedPayload content(Serializer serializer, byte[] bytes) {
+    return new SerializedPayload(
+        contentType(serializer),
+        ByteString.fromArrayUnsafe(isJackson(serializer) ? decompress(serializer, bytes) : bytes));
   }
 
   private static SerializedPayload json(String type, Object object) {

@@ -7,7 +7,6 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
-import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.tracing.TracingEventStore;
 import io.holdfast.internal.eventstore.ContentReading;
 import io.holdfast.internal.eventstore.Destination;
@@ -41,17 +40,11 @@ public final class KafkaPublisher {
   private static final int MAX_BATCH = 10_000;
 
   private final Map<String, Object> settings;
-  private final Optional<FailurePolicy> policy;
   private final Records records;
   private final boolean prefersRedacted;
 
-  private KafkaPublisher(
-      Map<String, Object> settings,
-      Optional<FailurePolicy> policy,
-      Records records,
-      boolean prefersRedacted) {
+  private KafkaPublisher(Map<String, Object> settings, Records records, boolean prefersRedacted) {
     this.settings = settings;
-    this.policy = policy;
     this.records = records;
     this.prefersRedacted = prefersRedacted;
   }
@@ -70,32 +63,15 @@ public final class KafkaPublisher {
     if (requireNonNull(source, "source").toString().isEmpty()) {
       throw new IllegalArgumentException("the source is empty; name the store, as in /shop/orders");
     }
-    return create(topic, URI.create(source.toASCIIString()), producerSettings);
-  }
-
-  /**
-   * A publisher whose records have the {@code source} and {@code id} of {@link
-   * io.holdfast.eventstore.CloudEventWriter}. It converts the events of persistent actors to JSON
-   * if it can. If a wrapper of the store changes a payload and drops its subject, the result does
-   * not count as personal data.
-   *
-   * @deprecated Different events can have the same identity, for example in two stores, and
-   *     consumers then drop one. Use {@link #to(String, URI, Map)}. That changes all identities, so
-   *     pause a running publisher until all nodes have the change.
-   */
-  @Deprecated
-  public static KafkaPublisher to(String topic, Map<String, ?> producerSettings) {
-    return create(topic, null, producerSettings);
-  }
-
-  private static KafkaPublisher create(
-      String topic, @Nullable URI source, Map<String, ?> producerSettings) {
     Records records =
         new Records(
-            KafkaRecord.checkedTopic(topic), source, EncryptedPayloads.REFUSE, null, Set.of());
+            KafkaRecord.checkedTopic(topic),
+            URI.create(source.toASCIIString()),
+            EncryptedPayloads.REFUSE,
+            null,
+            Set.of());
     return new KafkaPublisher(
         ProducerSettings.complete(requireNonNull(producerSettings, "producerSettings")),
-        /* policy= */ Optional.empty(),
         records,
         /* prefersRedacted= */ false);
   }
@@ -112,27 +88,9 @@ public final class KafkaPublisher {
    *     throws, the failure policy applies. The payload is an {@link
    *     io.holdfast.eventstore.ErasedPayload} if it is erased or {@linkplain
    *     EncryptedPayloads#LEAVE_OUT left out}
-   * @throws IllegalStateException if this publisher has no source
    */
   public KafkaPublisher records(Function<StreamDomainEvent<?>, List<KafkaRecord>> function) {
-    if (records.source() == null) {
-      throw new IllegalStateException(
-          "these records need a source; use KafkaPublisher.to(topic, source, settings)");
-    }
     return with(records.encrypted(), requireNonNull(function, "function"), records.erasureTopics());
-  }
-
-  /**
-   * Returns a copy with a policy for events that cannot be published, such as those that are too
-   * large. It replaces the policy of the subscription.
-   *
-   * @deprecated Use {@link DurableSubscriptionBuilder#onFailure}, with {@link #start(EventStore,
-   *     DurableSubscriptionBuilder)}.
-   */
-  @Deprecated
-  public KafkaPublisher onFailure(FailurePolicy policy) {
-    return new KafkaPublisher(
-        settings, Optional.of(requireNonNull(policy, "policy")), records, prefersRedacted);
   }
 
   /**
@@ -150,7 +108,7 @@ public final class KafkaPublisher {
    * erasure. {@link #encryptedPayloads} applies to the events that were stored without one.
    */
   public KafkaPublisher redactedForms() {
-    return new KafkaPublisher(settings, policy, records, /* prefersRedacted= */ true);
+    return new KafkaPublisher(settings, records, /* prefersRedacted= */ true);
   }
 
   /**
@@ -176,7 +134,7 @@ public final class KafkaPublisher {
       Set<String> erasureTopics) {
     Records changed =
         new Records(records.topic(), records.source(), encrypted, contract, erasureTopics);
-    return new KafkaPublisher(settings, policy, changed, prefersRedacted);
+    return new KafkaPublisher(settings, changed, prefersRedacted);
   }
 
   /**
@@ -192,31 +150,6 @@ public final class KafkaPublisher {
    *     EventStore#serializer serializer}
    */
   public DurableSubscription start(EventStore store, DurableSubscriptionBuilder subscription) {
-    FailurePolicy chosen =
-        policy.orElse(requireNonNull(subscription, "subscription").failurePolicy());
-    return start(Destination.systemOf(store), store, subscription, chosen);
-  }
-
-  /**
-   * Starts the subscription in the given actor system, with {@linkplain #onFailure the publisher's
-   * policy}, by default {@link FailurePolicy#retryForever}.
-   *
-   * @deprecated It ignores the failure policy of the subscription. Use {@link #start(EventStore,
-   *     DurableSubscriptionBuilder)}, which applies it.
-   */
-  @Deprecated
-  public DurableSubscription start(
-      ActorSystem<?> system, EventStore store, DurableSubscriptionBuilder subscription) {
-    return start(system, store, subscription, policy.orElse(FailurePolicy.retryForever()));
-  }
-
-  @SuppressWarnings("deprecation") // The caller may have chosen the actor system.
-  private DurableSubscription start(
-      ActorSystem<?> system,
-      EventStore store,
-      DurableSubscriptionBuilder subscription,
-      FailurePolicy chosen) {
-    requireNonNull(system, "system");
     requireNonNull(subscription, "subscription");
     EventSerializer serializer =
         requireNonNull(store, "store")
@@ -227,9 +160,9 @@ public final class KafkaPublisher {
                         .formatted(store.getClass().getName())));
     boolean announces = !records.erasureTopics().isEmpty();
     boolean needsSubjects = announces && records.encrypted() == EncryptedPayloads.SEND_IN_CLEAR;
-    boolean trustsChanges = records.source() == null && !prefersRedacted && !announces;
+    ActorSystem<?> system = Destination.systemOf(store);
     Optional<EventStore> view = viewWithContents(store);
-    ActorContents actors = new ActorContents(system, /* prefersJson= */ records.source() == null);
+    ActorContents actors = new ActorContents(system);
     Publishing handler =
         new Publishing(
             records,
@@ -237,21 +170,14 @@ public final class KafkaPublisher {
             view.isPresent()
                 ? null
                 : new WrappedEvents(
-                    system,
-                    store,
-                    serializer,
-                    actors,
-                    prefersRedacted,
-                    needsSubjects,
-                    trustsChanges),
-            new Sender(new Producers(system, settings), /* mayPark= */ chosen.maxParked() > 0));
-    return subscription
-        .onFailure(chosen)
-        .startInBatches(
-            system,
-            view.orElse(store),
-            MAX_BATCH,
-            announces ? new ErasingHandler(handler, handler::announceErasure) : handler);
+                    system, store, serializer, actors, prefersRedacted, needsSubjects),
+            new Sender(
+                new Producers(system, settings),
+                /* mayPark= */ subscription.failurePolicy().maxParked() > 0));
+    return subscription.startInBatches(
+        view.orElse(store),
+        MAX_BATCH,
+        announces ? new ErasingHandler(handler, handler::announceErasure) : handler);
   }
 
   /** Empty for a wrapper that may look at payloads, which is any but the one for tracing. */

@@ -17,8 +17,7 @@ import java.util.regex.Pattern;
  * By default it goes to the publisher's topic, with the stream id as its key. Immutable.
  */
 public final class KafkaRecord {
-  @SuppressWarnings("deprecation") // Holdfast never reads this JSON back.
-  private static final EventSerializer JSON = JsonEventSerializer.create();
+  private static final EventSerializer JSON = JsonEventSerializer.of();
 
   private static final Pattern TOPIC = Pattern.compile("(?!\\.\\.?$)[\\w.-]{1,249}");
   private static final Pattern RESERVED =

@@ -28,13 +28,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which records an event becomes, and with which identities. Thread-safe.
  *
- * @param source {@code null} for the identities of {@link CloudEventWriter}
  * @param contract the application's function; {@code null} to publish each event as it is
  * @param erasureTopics the topics in which erasures are announced; empty if they are not
  */
 record Records(
     String topic,
-    @Nullable URI source,
+    URI source,
     EncryptedPayloads encrypted,
     @Nullable Function<StreamDomainEvent<?>, List<KafkaRecord>> contract,
     Set<String> erasureTopics) {
@@ -162,20 +161,18 @@ record Records(
    * Keeps the identity of an export in other attributes: they have the version and the event's id.
    */
   private void identifyWhole(ObjectNode json, StreamDomainEvent<?> event) {
-    if (source != null) {
-      json.set("holdfastsource", json.get("source"));
-      json.set("holdfastid", json.get("id"));
-      if (json.has(CloudEventWriter.QUOTED)) {
-        json.put(
-            CloudEventWriter.QUOTED,
-            json.get(CloudEventWriter.QUOTED).asText().replaceFirst("\\bid\\b", "holdfastid"));
-      }
-      identify(json, id(event));
+    json.set("holdfastsource", json.get("source"));
+    json.set("holdfastid", json.get("id"));
+    if (json.has(CloudEventWriter.QUOTED)) {
+      json.put(
+          CloudEventWriter.QUOTED,
+          json.get(CloudEventWriter.QUOTED).asText().replaceFirst("\\bid\\b", "holdfastid"));
     }
+    identify(json, id(event));
   }
 
   private void identify(ObjectNode json, String id) {
-    json.put("source", source == null ? "holdfast" : source.toString());
+    json.put("source", source.toString());
     json.put("id", id);
   }
 

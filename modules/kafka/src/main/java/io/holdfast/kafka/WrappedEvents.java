@@ -41,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  * stored one, unless the wrapper has changed the payload.
  *
  * @param needsSubjects whether the subscription must see the subjects, to call back after erasures
- * @param trustsChanges whether a changed payload has only the subject that the wrapper shows. In
- *     all other cases, the stored subject counts
  */
 record WrappedEvents(
     ActorSystem<?> system,
@@ -50,8 +48,7 @@ record WrappedEvents(
     EventSerializer serializer,
     ActorContents actors,
     boolean prefersRedacted,
-    boolean needsSubjects,
-    boolean trustsChanges) {
+    boolean needsSubjects) {
   private static final int READS_IN_FLIGHT = 16;
 
   /** An event, with the stream id that the wrapper shows. */
@@ -89,9 +86,7 @@ record WrappedEvents(
     }
     String subject = stored.subject() == null ? given.subject() : stored.subject();
     if (!(stored.payload() instanceof StoredPayload original)) {
-      return trustsChanges && !mayPredateErasure(given)
-          ? changed(given, write(given), given.subject())
-          : withoutData(given, subject);
+      return withoutData(given, subject);
     }
     boolean needsForm = preferred == null ? subject != null : preferred.isRedacted();
     EventContent shown = write(given);
@@ -100,8 +95,6 @@ record WrappedEvents(
       EventMetadata metadata =
           needsForm ? given.metadata().with(EventMetadata.REDACTED, subject) : given.metadata();
       return copy(given, metadata, actors.resolve(preferred).payload(), subject);
-    } else if (trustsChanges && (!needsForm || isShownRedacted || !mayPredateErasure(given))) {
-      return changed(given, shown, given.subject());
     } else if (needsForm && !isShownRedacted) {
       // The wrapper's payload is not redacted, and the redacted form lacks the wrapper's changes.
       return withoutData(given, subject);
@@ -128,15 +121,6 @@ record WrappedEvents(
     }
     SerializedPayload stored = serializer.serialize(type, event.payload());
     return PayloadLayers.content(type, stored, serializer.unwrap(type, stored));
-  }
-
-  /** The wrapper may have read an erased event while it was in clear, and changed nothing. */
-  private boolean mayPredateErasure(StreamDomainEvent<?> given) {
-    try {
-      return subjectOfPayload(given) != null;
-    } catch (RuntimeException unknown) {
-      return true;
-    }
   }
 
   private @Nullable String subjectOfPayload(StreamDomainEvent<?> event) {

@@ -22,7 +22,6 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.kafka.Orders.Noted;
-import io.holdfast.kafka.compat.FormerPublishers;
 import io.holdfast.serialization.BinaryEventSerializer;
 import io.holdfast.serialization.CompressingEventSerializer;
 import io.holdfast.serialization.EncryptingEventSerializer;
@@ -71,9 +70,8 @@ class KafkaPublisherTest extends PublisherFixture {
     assertThat(topic.ids()).isEqualTo(Orders.upTo(120));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void hasTheAttributesOfAnExport(boolean hasSource) throws Exception {
+  @Test
+  void hasTheAttributesOfAnExport() throws Exception {
     Topic topic = Topic.create(broker, 1);
     store =
         InMemoryEventStore.builder(system).serializer(CompressingEventSerializer.of(JSON)).start();
@@ -89,7 +87,7 @@ class KafkaPublisherTest extends PublisherFixture {
       get(store.append(AppendEventInput.of("Order|17", event)));
     }
 
-    publishAll(topic, hasSource ? topic.publisher() : topic.formerPublisher());
+    publishAll(topic, topic.publisher());
 
     List<CloudEvent> published = topic.events().get("Order|17");
     assertThat(published)
@@ -110,10 +108,8 @@ class KafkaPublisherTest extends PublisherFixture {
       Map<String, Object> attributes = new HashMap<>();
       event.getAttributeNames().forEach(n -> attributes.put(n, "" + event.getAttribute(n)));
       event.getExtensionNames().forEach(n -> attributes.put(n, "" + event.getExtension(n)));
-      if (hasSource) {
-        exported.put("holdfastsource", exported.put("source", "/shop"));
-        exported.put("holdfastid", exported.put("id", event.getId()));
-      }
+      exported.put("holdfastsource", exported.put("source", "/shop"));
+      exported.put("holdfastid", exported.put("id", event.getId()));
       assertThat(attributes).isEqualTo(exported);
     }
   }
@@ -180,7 +176,7 @@ class KafkaPublisherTest extends PublisherFixture {
   }
 
   @Test
-  void publishesTheEventsOfPersistentActorsAsJson() throws Exception {
+  void publishesTheEventsOfPersistentActors() throws Exception {
     Topic topic = Topic.create(broker, 1);
     ActorSystem<Void> node = PublishingNode.startSystem(cassandra());
     try {
@@ -189,14 +185,12 @@ class KafkaPublisherTest extends PublisherFixture {
       diary.tell("one");
       diary.tell("two");
 
-      topic
-          .formerPublisher()
-          .start(ActorEvents.of(node).store(), DurableSubscription.named("diaries"));
+      topic.publisher().start(ActorEvents.of(node).store(), DurableSubscription.named("diaries"));
 
       await().until(() -> topic.events().getOrDefault(Diary.ID, List.of()).size() == 2);
       assertThat(topic.events().get(Diary.ID))
-          .map(event -> event.getSource() + " " + data(event))
-          .containsExactly("holdfast:Diary%7C1/1 \"one\"", "holdfast:Diary%7C1/2 \"two\"");
+          .map(event -> event.getExtension("holdfastsource") + " " + data(event))
+          .containsExactly("holdfast:Diary%7C1/1 one", "holdfast:Diary%7C1/2 two");
       assertThat(topic.events().get(Diary.ID)).map(CloudEvent::getType).containsOnly("untyped");
     } finally {
       node.terminate();
@@ -292,13 +286,6 @@ class KafkaPublisherTest extends PublisherFixture {
             .start(store, DurableSubscription.named("parks").onFailure(FailurePolicy.parkStream()));
     get(parks.awaitCaughtUp(Patience.LIMIT));
     assertThat(get(parks.parked())).map(ParkedEvent::version).containsExactly(2L, 3L);
-
-    var overruled = DurableSubscription.named("former").onFailure(FailurePolicy.parkStream());
-    DurableSubscription former =
-        FormerPublishers.start(
-            topic.publisher(), FailurePolicy.parkEvent(), system, store, overruled);
-    get(former.awaitCaughtUp(Patience.LIMIT));
-    assertThat(get(former.parked())).map(ParkedEvent::version).containsExactly(2L);
   }
 
   @ParameterizedTest

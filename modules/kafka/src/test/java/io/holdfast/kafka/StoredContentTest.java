@@ -193,22 +193,18 @@ class StoredContentTest extends PublisherFixture {
     ActorRef<Object> cart = node.systemActorOf(new Diary("Cart|1"), "cart", Props.empty());
     cart.tell(new Added("socks", 3));
     cart.tell(new Added(compressed, 3));
-    Topic former = Topic.create(broker, 1);
-    publish("Cart", ActorEvents.of(node).store(), former.formerPublisher());
-    assertThat(awaitData(former, "Cart|1", 2))
-        .containsExactly(SOCKS, SOCKS.replace("socks", compressed));
-
     cart.tell(StringValue.of("socks"));
     cart.tell(new InCbor(1));
     cart.tell("line");
     String protobuf = StringValue.of("socks").toByteString().toStringUtf8();
-    assertThat(awaitData(former, "Cart|1", 5)).endsWith(protobuf, "{\"n\":1}", "\"line\"");
 
     EventStore actors = ActorEvents.of(node).store();
     for (EventStore from : List.of(actors, new Copying(actors, same -> same))) {
       Topic topic = Topic.create(broker, 1);
       publish("Cart", from, topic.publisherFrom("/carts"));
-      assertThat(awaitData(topic, "Cart|1", 5)).containsSubsequence(SOCKS, protobuf, "line");
+      assertThat(awaitData(topic, "Cart|1", 5))
+          .startsWith(SOCKS, SOCKS.replace("socks", compressed), protobuf)
+          .endsWith("line");
       assertThat(topic.events().get("Cart|1"))
           .map(CloudEvent::getDataContentType)
           .containsExactly(
@@ -260,17 +256,11 @@ class StoredContentTest extends PublisherFixture {
     store = InMemoryEventStore.builder(system).serializer(splitting).start();
     appendDiscounted("Old", NONE.with("source", "web").with(CloudEventWriter.ID, "1"));
     Topic topic = Topic.create(broker, 1);
-    Topic former = Topic.create(broker, 1);
 
     publishAll(topic, topic.publisherFrom("/shop"));
-    publishAll(former, former.formerPublisher());
 
     assertThat(dataOf(topic, "a")).containsExactly(DISCOUNTED, DISCOUNTED);
     assertThat(topic.events().get("a")).map(CloudEvent::getType).containsOnly("Noted");
-    // Consumers have stored these identities.
-    assertThat(former.records())
-        .map(record -> record.value().getSource() + " " + record.value().getId())
-        .containsExactly("web 1", "web 1");
   }
 
   @Test
@@ -309,30 +299,11 @@ class StoredContentTest extends PublisherFixture {
   }
 
   @Test
-  void trustsAnAnonymizingWrapperWithoutASource() throws Exception {
-    store = new Copying(withSubjects().start(), payload -> new Noted("someone"));
-    append("a", "1", SECRET);
-    Topic refusing = Topic.create(broker, 1);
-    Topic leavingOut = Topic.create(broker, 1);
-    Topic afterErasure = Topic.create(broker, 1);
-
-    publishAll(refusing, refusing.formerPublisher());
-    publishAll(
-        leavingOut, leavingOut.formerPublisher().encryptedPayloads(EncryptedPayloads.LEAVE_OUT));
-    get(store.subjects().erase("ada"));
-    publishAll(afterErasure, afterErasure.formerPublisher());
-
-    for (Topic topic : List.of(refusing, leavingOut, afterErasure)) {
-      assertThat(dataOf(topic, "a")).containsExactly("{\"text\":\"someone\"}");
-    }
-  }
-
-  @Test
-  void keepsUnchangedPersonalDataBackWithoutASource() throws Exception {
+  void keepsUnchangedPersonalDataBackUntilItIsErased() throws Exception {
     store = new Copying(withSubjects().start(), same -> same);
     append("a", "1", SECRET);
     Topic topic = Topic.create(broker, 1);
-    awaitError(start(topic, topic.formerPublisher()), "event 1 of stream 'a' is stored encrypted");
+    awaitError(start(topic, topic.publisher()), "event 1 of stream 'a' is stored encrypted");
 
     // The publisher retries with the payload that it has read in clear.
     get(store.subjects().erase("ada"));

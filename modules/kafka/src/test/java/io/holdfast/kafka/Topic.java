@@ -3,7 +3,6 @@ package io.holdfast.kafka;
 
 import io.cloudevents.CloudEvent;
 import io.cloudevents.kafka.CloudEventDeserializer;
-import io.holdfast.kafka.compat.FormerPublishers;
 import io.holdfast.test.KafkaBroker;
 import io.holdfast.test.Patience;
 import java.net.URI;
@@ -76,10 +75,6 @@ record Topic(String address, String name, int partitions) {
     Map<String, Object> settings = new HashMap<>(more);
     settings.put("bootstrap.servers", address);
     return KafkaPublisher.to(name, URI.create("/shop"), settings);
-  }
-
-  KafkaPublisher formerPublisher() {
-    return FormerPublishers.withoutSource(name, address);
   }
 
   KafkaPublisher publisherFrom(String source) {

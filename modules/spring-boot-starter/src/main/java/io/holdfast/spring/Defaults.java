@@ -39,7 +39,7 @@ final class Defaults {
     if (types.length > 0) {
       risks.add("the serializer stores events even if their JSON loses a value");
     }
-    return isJackson3 ? Jackson3EventSerializer.create(types) : JsonEventSerializer.create(types);
+    return isJackson3 ? Jackson3EventSerializer.of(types) : JsonEventSerializer.of(types);
   }
 
   @SuppressWarnings("ReferenceEquality")

@@ -58,7 +58,7 @@ public final class InMemoryEventStore {
   @Deprecated
   @SuppressWarnings("InlineMeSuggester")
   public static EventStore create(Class<?>... eventTypes) {
-    return builder().serializer(JsonEventSerializer.create(eventTypes)).start();
+    return builder().serializer(JsonEventSerializer.of(eventTypes)).start();
   }
 
   /**

@@ -14,8 +14,9 @@ import java.util.Optional;
  * that publishes events. It never reads, because Pekko deserializes the events of actors.
  */
 public final class ActorPayloads implements EventSerializer {
-  @SuppressWarnings("deprecation") // Accepts classes with Jackson 3 annotations, as released.
-  private final EventSerializer json = JsonEventSerializer.create();
+  /** Pekko may have stored an event with Jackson 3. Its annotations must not prevent an export. */
+  private final EventSerializer json =
+      JsonEventSerializer.lossless().allowJackson3Annotations().build();
 
   ActorPayloads() {}
 

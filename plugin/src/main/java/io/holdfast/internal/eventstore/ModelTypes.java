@@ -97,26 +97,10 @@ public record ModelTypes(EventStore store, String streamId, Class<?> eventClass)
    */
   private Set<String> missingSuccessors(
       String former, Set<String> queried, EventSerializer serializer) {
-    Set<String> possible = successors(former, serializer, /* withUndeclared= */ true);
-    if (!Collections.disjoint(possible, queried)) {
-      return Set.of();
-    }
-    Set<String> declared = successors(former, serializer, /* withUndeclared= */ false);
-    if (!declared.isEmpty() || serializer.mayReadAs(former, eventClass)) {
-      return declared;
-    } else if (possible.size() > 1) {
-      throw unreadable(former, serializer); // Its upcaster does not say which of them it produces.
-    }
-    return possible;
-  }
-
-  private Set<String> successors(
-      String former, EventSerializer serializer, boolean withUndeclared) {
     List<TypeChange> changes = serializer.typeChanges();
-    Set<String> types = fittingTypes(serializer);
-    types.removeIf(
-        type -> !TypeSelection.sources(changes, Set.of(type), withUndeclared).contains(former));
-    return types;
+    Set<String> successors = fittingTypes(serializer);
+    successors.removeIf(type -> !TypeSelection.sources(changes, Set.of(type)).contains(former));
+    return Collections.disjoint(successors, queried) ? successors : Set.of();
   }
 
   private Set<String> fittingTypes(EventSerializer serializer) {

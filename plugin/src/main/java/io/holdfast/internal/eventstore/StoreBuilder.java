@@ -55,10 +55,7 @@ public final class StoreBuilder implements EventStoreBuilder {
   private final @Nullable ActorSystem<?> system;
 
   private String configPath = Section.DEFAULT_STORE;
-
-  @SuppressWarnings("deprecation") // Accepts classes with Jackson 3 annotations, as released.
-  private EventSerializer serializer = JsonEventSerializer.create();
-
+  private EventSerializer serializer = JsonEventSerializer.of();
   private IdGenerator idGenerator = IdGenerator.randomUuid();
   private @Nullable InstantSource clock;
   private @Nullable MasterKey masterKey;

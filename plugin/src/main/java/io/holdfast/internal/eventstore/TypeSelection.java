@@ -10,7 +10,6 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import io.holdfast.internal.serialization.EncryptedForms;
 import io.holdfast.serialization.EventData;
-import io.holdfast.serialization.SerializationException;
 import io.holdfast.serialization.TypeChange;
 import java.util.Collections;
 import java.util.HashSet;
@@ -23,24 +22,16 @@ import org.jspecify.annotations.Nullable;
  * class widens the reader's query to all types that an upcaster may turn into a wanted one. It then
  * decodes those events, and drops the unwanted results. Immutable.
  *
- * <p>Each upcaster can declare the types that it produces, in a {@link TypeChange}. One that
- * declares nothing may produce any type.
+ * <p>Each upcaster declares the types that it produces, in a {@link TypeChange}.
  *
  * <p>An upcaster may also split an event into <em>parts</em>, such as Ordered into Created and
  * Paid. A reader of the stored type, Ordered, gets both. A reader of Paid gets only that part.
  */
 public final class TypeSelection {
-  /** The advice in the error for an unreadable event that was read only because of an upcaster. */
-  static final String DECLARE =
-      "declare which types the upcasters of this type produce, with upcaster(type, version, produces, upcaster)";
-
   private final List<TypeChange> changes;
   private final EventQuery wanted;
 
   /** The wanted types, and those whose upcasters declare that they produce one of them. */
-  private final EventQuery declared;
-
-  /** The declared types, and those that lead to an upcaster that declares nothing. */
   private final EventQuery stored;
 
   private final boolean isWider;
@@ -49,8 +40,7 @@ public final class TypeSelection {
     this.changes = changes;
     this.wanted = wanted;
     boolean mayWiden = !changes.isEmpty() && !wanted.isAll();
-    this.declared = mayWiden ? widened(changes, wanted, /* withUndeclared= */ false) : wanted;
-    this.stored = mayWiden ? widened(changes, wanted, /* withUndeclared= */ true) : wanted;
+    this.stored = mayWiden ? widened(changes, wanted) : wanted;
     this.isWider = mayWiden && !stored.equals(wanted);
   }
 
@@ -59,27 +49,24 @@ public final class TypeSelection {
         changes, new EventQuery(List.of(new EventQuery.Item(filter.eventTypes(), Set.of()))));
   }
 
-  private static EventQuery widened(
-      List<TypeChange> changes, EventQuery query, boolean withUndeclared) {
+  private static EventQuery widened(List<TypeChange> changes, EventQuery query) {
     return new EventQuery(
         query.items().stream()
             .map(item ->
                 item.types().isEmpty()
                     ? item
-                    : new EventQuery.Item(
-                        sources(changes, item.types(), withUndeclared), item.tags()))
+                    : new EventQuery.Item(sources(changes, item.types()), item.tags()))
             .toList());
   }
 
   /** The given types, and all types that upcasters turn into one of them in any number of steps. */
-  static Set<String> sources(List<TypeChange> changes, Set<String> types, boolean withUndeclared) {
+  static Set<String> sources(List<TypeChange> changes, Set<String> types) {
     Set<String> sources = new HashSet<>(types);
     int known;
     do {
       known = sources.size();
       for (TypeChange change : changes) {
-        var producesSource = change.produces().map(next -> !Collections.disjoint(next, sources));
-        if (producesSource.orElse(withUndeclared)) { // empty if the upcaster declares nothing
+        if (!Collections.disjoint(change.produces(), sources)) {
           sources.add(change.type());
         }
       }
@@ -106,17 +93,12 @@ public final class TypeSelection {
   }
 
   /** Whether the reader's own query matches the event as it is stored. All its parts are wanted. */
-  boolean isNamed(EventData event) {
+  private boolean isNamed(EventData event) {
     return wanted.matches(event.type(), event.tags());
   }
 
-  /** Whether the type of an event is wanted, or declared to become a wanted one. */
-  boolean isDeclared(EventData event) {
-    return declared.matches(event.type(), event.tags());
-  }
-
   /** Whether an upcaster applies to the event, judging by its type and schema version. */
-  boolean mayChange(EventData event) {
+  private boolean mayChange(EventData event) {
     int version = EncryptedForms.jsonVersion(event.payload()); // 0 if it is not JSON
     for (TypeChange change : changes) {
       if (change.type().equals(event.type())
@@ -139,30 +121,13 @@ public final class TypeSelection {
     EventData data = event.event().data();
     if (!isWider || isNamed(data)) {
       return ready.decode(streamId, event, offset);
-    } else if (!mayChange(data)) {
+    } else if (!stored.matches(data.type(), data.tags()) || !mayChange(data)) {
       return List.of();
     }
-    try {
-      return ready.decode(streamId, event, offset).stream()
-          .filter(part -> isWanted(part, data))
-          .toList();
-    } catch (UnreadableEventException e) {
-      Throwable cause = e.getCause();
-      if (isDeclared(data) || cause == null) {
-        throw e;
-      }
-      // Only an upcaster without a declaration has caused this read, so advise a declaration.
-      String reason =
-          "%s. It is read because it may become an event %s; if it cannot, %s"
-              .formatted(cause.getMessage(), wanted, DECLARE);
-      SerializationException advice = new SerializationException(reason, cause);
-      throw new UnreadableEventException(streamId, event.version(), data.type(), offset, advice);
-    }
-  }
-
-  private boolean isWanted(StreamDomainEvent<?> part, EventData storedEvent) {
-    boolean isErased = part.payload() instanceof ErasedPayload;
-    return isErased ? isDeclared(storedEvent) : wanted.matches(part.type(), part.tags());
+    return ready.decode(streamId, event, offset).stream()
+        .filter(part ->
+            part.payload() instanceof ErasedPayload || wanted.matches(part.type(), part.tags()))
+        .toList();
   }
 
   /** Whether an event that storage has selected is wanted, or cannot be read to find out. */

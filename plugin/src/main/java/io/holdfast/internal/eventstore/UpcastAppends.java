@@ -183,7 +183,7 @@ record UpcastAppends(
       return Optional.of(
           new UnavailableException(
               streamId,
-              "the condition on stream '%s' was checked %s times, and each time the stream had new events that upcasters may turn into matching ones; try again, narrow the condition with tags, or declare which types each upcaster produces"
+              "the condition on stream '%s' was checked %s times, and each time the stream had new events that upcasters may turn into matching ones; try again, narrow the condition with tags, or declare only the types that each upcaster can return"
                   .formatted(streamId, round)));
     }
 
@@ -192,7 +192,7 @@ record UpcastAppends(
           streamId,
           String.format(
               Locale.ROOT,
-              "the events of stream '%s' that upcasters may turn into matching ones were not read within %,d ms; fewer are read if each upcaster declares which types it produces",
+              "the events of stream '%s' that upcasters may turn into matching ones were not read within %,d ms; fewer are read if each upcaster declares only the types that it can return",
               streamId,
               timeout.toMillis()));
     }

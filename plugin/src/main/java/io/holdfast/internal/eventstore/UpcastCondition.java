@@ -4,13 +4,11 @@ package io.holdfast.internal.eventstore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.ConcurrencyException;
-import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ExpectedVersion.NoneMatching;
 import io.holdfast.eventstore.ReadConsistency;
-import io.holdfast.eventstore.RejectedException;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.Reason;
 import io.holdfast.internal.entity.StreamLimits;
@@ -141,40 +139,12 @@ final class UpcastCondition {
         });
   }
 
+  /** An erased or unreadable event matches if its upcaster declares a wanted type. */
   private CompletionStage<Optional<VersionedEvent>> firstMatch(List<VersionedEvent> events) {
     return codec
         .toDecode(events) // loads their encryption keys
-        .thenApply(decoder -> events.stream().filter(event -> matches(decoder, event)).findFirst());
-  }
-
-  private boolean matches(EventCodec decoder, VersionedEvent event) {
-    EventData data = event.event().data();
-    if (types.isNamed(data)) {
-      return true; // The query names its stored type.
-    } else if (!types.mayChange(data)) {
-      return false; // No upcaster takes it.
-    } else if (types.isDeclared(data)) {
-      // Its upcaster declares a wanted type, so it also matches if it is erased or unreadable.
-      return types.includes(decoder, streamId, event);
-    }
-    // Its upcaster declares nothing, so only the result can tell.
-    var wantedParts = types.decode(decoder, streamId, event, /* offset= */ null);
-    if (!wantedParts.isEmpty()) {
-      return true;
-    }
-    var allParts = decoder.decode(streamId, event, /* offset= */ null);
-    if (allParts.stream().anyMatch(part -> part.payload() instanceof ErasedPayload)) {
-      throw new RejectedException(
-          streamId,
-          "event %s of stream '%s' (type '%s') is erased, so it is not known whether it would become an event %s; %s"
-              .formatted(
-                  event.version(),
-                  streamId,
-                  data.type(),
-                  condition.query(),
-                  TypeSelection.DECLARE));
-    }
-    return false;
+        .thenApply(decoder ->
+            events.stream().filter(event -> types.includes(decoder, streamId, event)).findFirst());
   }
 
   private EventStoreException conflictAt(VersionedEvent event, long streamVersion) {

@@ -38,8 +38,8 @@ final class Dice {
             List.of(
                 Upcasters.DECLARED,
                 Upcasters.DECLARED,
-                Upcasters.UNDECLARED,
-                Upcasters.UNDECLARED,
+                Upcasters.DECLARED,
+                Upcasters.DECLARED,
                 Upcasters.HIDDEN)),
         handlers[Math.floorMod(seed, handlers.length)],
         dice.selection(),

@@ -105,8 +105,7 @@ final class History {
     String subject = subject(event.person());
     List<String> parts = event.type().parts();
     if (isErased(event)) {
-      boolean isDeclared = upcasters == Upcasters.DECLARED && !Collections.disjoint(parts, types);
-      return isNamed || isDeclared
+      return isNamed || !Collections.disjoint(parts, types)
           ? List.of(part(entry, 0, event.type().stored, new ErasedPayload(subject)))
           : List.of();
     }
@@ -115,15 +114,6 @@ final class History {
             part(entry, i, parts.get(i), Orders.payload(parts.get(i), entry.version(), subject)))
         .filter(part -> isNamed || types.contains(part.type()))
         .toList();
-  }
-
-  /** Whether nobody can tell any more if an event meets a condition on today's types. */
-  boolean isDoubtful(Entry entry, Selection selection) {
-    Event event = entry.event();
-    return upcasters == Upcasters.UNDECLARED
-        && event.type().isUpcast()
-        && isErased(event)
-        && hasTags(event, selection);
   }
 
   private static boolean hasTags(Event event, Selection selection) {

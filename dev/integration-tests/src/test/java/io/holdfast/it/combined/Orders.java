@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
-import io.holdfast.it.fixtures.compat.FormerCalls;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -53,24 +52,16 @@ final class Orders {
     List<String> parts() {
       return parts.isEmpty() ? List.of() : List.of(parts.split(" ", -1));
     }
-
-    boolean isUpcast() {
-      return !parts.equals(stored);
-    }
   }
 
   enum Upcasters {
     DECLARED,
-    UNDECLARED,
     /** Behind a serializer that lacks {@code typeChanges()}: only stored types select events. */
     HIDDEN
   }
 
   private static final Map<Upcasters, EventSerializer> SERIALIZERS =
-      Map.of(
-          Upcasters.DECLARED, json(true),
-          Upcasters.UNDECLARED, json(false),
-          Upcasters.HIDDEN, new Wrapper(json(true)));
+      Map.of(Upcasters.DECLARED, json(), Upcasters.HIDDEN, new Wrapper(json()));
 
   static Object payload(String type, long number, String person) {
     return switch (type) {
@@ -93,22 +84,17 @@ final class Orders {
         .filter(subject -> !subject.isEmpty());
   }
 
-  private static EventSerializer json(boolean declares) {
+  private static EventSerializer json() {
     JsonEventSerializer.Builder json =
         JsonEventSerializer.lossless().register(OrderEvent.class).register(Basket.class);
-    upcast(json, declares, "Sent", List.of("Shipped"));
-    upcast(json, declares, "Sold", List.of("Paid", "Sent", "Paid"));
-    upcast(json, declares, "Viewed", List.of());
+    upcast(json, "Sent", List.of("Shipped"));
+    upcast(json, "Sold", List.of("Paid", "Sent", "Paid"));
+    upcast(json, "Viewed", List.of());
     return json.build();
   }
 
-  private static void upcast(
-      JsonEventSerializer.Builder json, boolean declares, String type, List<String> into) {
-    if (declares) {
-      json.upcaster(type, 1, Set.copyOf(into), event -> parts(event, into));
-    } else {
-      FormerCalls.addUndeclared(json, type, event -> parts(event, into));
-    }
+  private static void upcast(JsonEventSerializer.Builder json, String type, List<String> into) {
+    json.upcaster(type, 1, Set.copyOf(into), event -> parts(event, into));
   }
 
   private static List<JsonEvent> parts(JsonEvent event, List<String> types) {

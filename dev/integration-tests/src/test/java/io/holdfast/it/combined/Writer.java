@@ -70,9 +70,7 @@ record Writer(EventStore store, History history) {
         || (unwanted.isPresent() && !history.read(kept, unwanted.get()).isEmpty())) {
       refusals.add(AppendOutcome.Conflict.class);
     }
-    if (append.events().stream().anyMatch(history::isErased)
-        || (unwanted.isPresent()
-            && kept.stream().anyMatch(entry -> history.isDoubtful(entry, unwanted.get())))) {
+    if (append.events().stream().anyMatch(history::isErased)) {
       refusals.add(AppendOutcome.Rejected.class);
     }
     return refusals;

@@ -65,7 +65,7 @@ class FormerApiTest {
               StreamEntitySettings.of(
                   ConfigFactory.parseString("holdfast.event-store.max-read-events = 2")
                       .withFallback(ConfigFactory.load())))
-          .serializer(JsonEventSerializer.create(Added.class))
+          .serializer(JsonEventSerializer.of(Added.class))
           .start();
 
   private void add(int... amounts) {

@@ -50,8 +50,7 @@ class ReplacedCallsTest {
   @Test
   void serializersRejectALossButShareStoredEventsWithTheDeprecatedOnes() {
     for (EventSerializer former :
-        List.of(
-            JsonEventSerializer.create(Paid.class), Jackson3EventSerializer.create(Paid.class))) {
+        List.of(JsonEventSerializer.of(Paid.class), Jackson3EventSerializer.of(Paid.class))) {
       SerializedPayload stored = former.serialize("Paid", new Paid(5L));
       for (EventSerializer serializer :
           List.of(

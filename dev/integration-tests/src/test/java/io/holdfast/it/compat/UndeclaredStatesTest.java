@@ -50,7 +50,7 @@ class UndeclaredStatesTest {
 
   private final EventStore store =
       InMemoryEventStore.builder()
-          .serializer(JsonEventSerializer.create(String.class, Cart.class, Place.class))
+          .serializer(JsonEventSerializer.of(String.class, Cart.class, Place.class))
           .start();
   private final AtomicInteger evolved = new AtomicInteger();
 

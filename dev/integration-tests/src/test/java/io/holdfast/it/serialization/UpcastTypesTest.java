@@ -268,6 +268,39 @@ class UpcastTypesTest {
                 assertThat(refused.exception()).hasMessageContainingAll("checked", "declare"));
   }
 
+  /** Another event is appended each time that this payload is written. */
+  static final class Overtaken {
+    private final EventStore store;
+
+    Overtaken(EventStore store) {
+      this.store = store;
+    }
+
+    public String getCarrier() {
+      append(store, "Placed");
+      return "bike";
+    }
+  }
+
+  @Test
+  void aBusyStreamTakesAnAppendAlthoughAnUpcasterWidensItsCondition() {
+    EventStore store = store(withPlaced().build());
+    assertThat(shipOnce(store, "Shipped", new Overtaken(store)))
+        .isInstanceOf(AppendOutcome.Appended.class);
+  }
+
+  @Test
+  void moreUpcastersThanAConditionCanNameAreNoObstacle() {
+    JsonEventSerializer.Builder json = json().upcaster("Sent", 1, Set.of("Shipped"), to("Shipped"));
+    for (int i = 0; i < 100; i++) {
+      json.upcaster("x".repeat(100) + i, 1, Set.of("Shipped"), to());
+    }
+    EventStore store = store(json.build());
+    append(store, "Other");
+    assertThat(shipOnce(store, "Sent", Map.of())).isInstanceOf(AppendOutcome.Appended.class);
+    assertThat(shipOnce(store)).isInstanceOf(AppendOutcome.Conflict.class);
+  }
+
   private static int eventsAfterErasure(Path folder, JsonEventSerializer.Builder json)
       throws IOException {
     EventStore store = erased(folder, json, "Placed");

@@ -121,11 +121,11 @@ final class StateCommand extends OneStreamCommand {
   }
 
   // A wrong type of events fails in the decider. Any decider and any readable class must work.
-  @SuppressWarnings({"unchecked", "deprecation"})
+  @SuppressWarnings("unchecked")
   private CommandService<?, Object, Object> service(LocalNode node, ClassLoader classes)
       throws ReflectiveOperationException {
     StoreBuilder store = StoreBuilder.readOnly(Adapter.toTyped(node.system()));
-    JsonEventSerializer.Builder json = JsonEventSerializer.builder();
+    JsonEventSerializer.Builder json = JsonEventSerializer.lossless().allowJackson3Annotations();
     for (String name : serialization.events) {
       json.register(classes.loadClass(name));
     }

@@ -60,7 +60,11 @@ public final class ForeignAnnotations {
                 own == Jackson.TWO ? "Jackson3EventSerializer" : "JsonEventSerializer",
                 own.prefix);
     if (warnings == null) {
-      throw new IllegalArgumentException(message);
+      throw new IllegalArgumentException(
+          own == Jackson.TWO
+              ? message
+                  + ". If events were stored without its effect, read them with allowJackson3Annotations() of the serializer's builder"
+              : message);
     } else if (reported.add(type)) {
       warnings.warn("{}", message);
     }

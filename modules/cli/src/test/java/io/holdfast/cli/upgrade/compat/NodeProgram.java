@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,10 +57,11 @@ public final class NodeProgram {
 
   /** Reads an event of the type {@code Pair} as two. */
   public static JsonEventSerializer splitting() {
-    return JsonEventSerializer.builder()
+    return JsonEventSerializer.lossless()
         .upcaster(
             "Pair",
             1,
+            Set.of("Bad", "Slow"),
             pair ->
                 List.of(
                     new JsonEvent("Bad", 1, pair.payload()),
