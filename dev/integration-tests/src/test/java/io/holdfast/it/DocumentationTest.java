@@ -6,20 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigSyntax;
-import com.typesafe.config.ConfigUtil;
-import io.holdfast.internal.settings.Section;
 import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.PageCompiler;
+import io.holdfast.it.fixtures.PageSettings;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -129,27 +122,7 @@ class DocumentationTest {
   @ParameterizedTest
   @MethodSource("pages")
   void setsWhatCanBeSet(Page page) {
-    Config reference = ConfigFactory.defaultReference();
-    List<Page.Block> blocks = new ArrayList<>(page.blocks("hocon"));
-    blocks.addAll(page.blocks("properties"));
-    for (Page.Block block : blocks) {
-      String withoutEnvironment = block.code().replaceAll("\\$\\{[A-Z_]+}", "set");
-      ConfigSyntax syntax =
-          block.language().equals("hocon") ? ConfigSyntax.CONF : ConfigSyntax.PROPERTIES;
-      Config config =
-          ConfigFactory.parseString(
-                  withoutEnvironment, ConfigParseOptions.defaults().setSyntax(syntax))
-              .resolveWith(reference);
-      assertThat(config.entrySet()).isNotEmpty();
-      Config all = config.withFallback(reference);
-      assertThat(all.root().keySet())
-          .filteredOn(path -> all.hasPath(ConfigUtil.joinPath(path, "cassandra", "keyspace")))
-          .contains("holdfast")
-          .allSatisfy(store ->
-              assertThatCode(() -> Section.ofStore(all, store))
-                  .as("%s, line %d", page, block.line())
-                  .doesNotThrowAnyException());
-    }
+    PageSettings.assertKnown(page);
   }
 
   @ParameterizedTest

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -74,6 +75,11 @@ public final class ChildJvm {
 
   public long pid() {
     return process.pid();
+  }
+
+  /** Completes when the process has ended. */
+  public CompletionStage<Integer> exitCode() {
+    return process.onExit().thenApply(Process::exitValue);
   }
 
   /** Sends a line to its standard input. Has no effect if the process has ended. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.PageCompiler;
+import io.holdfast.it.fixtures.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.embedded.EmbeddedSingleNode;
 import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.PageCompiler;
+import io.holdfast.it.fixtures.Program;
 import io.holdfast.test.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.PageCompiler;
+import io.holdfast.it.fixtures.Program;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.test.FreePort;
 import io.holdfast.testkit.CassandraExtension;
