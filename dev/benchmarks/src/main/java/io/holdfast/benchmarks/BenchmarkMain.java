@@ -12,7 +12,6 @@ import io.holdfast.benchmarks.feature.ImportCommand;
 import io.holdfast.benchmarks.feature.KafkaCommand;
 import io.holdfast.benchmarks.feature.ReadModelCommand;
 import io.holdfast.benchmarks.job.JobCommand;
-import io.holdfast.benchmarks.job.RetiredCommands;
 import io.holdfast.benchmarks.latency.LatencyCommand;
 import io.holdfast.benchmarks.scale.ScaleCommand;
 import io.holdfast.benchmarks.stress.StressCommand;
@@ -43,9 +42,7 @@ import picocli.CommandLine.Command;
       ScaleCommand.class,
       AccordCommand.class,
       HttpCommand.class,
-      CassandraCommand.class,
-      RetiredCommands.Micro.class,
-      RetiredCommands.Growth.class
+      CassandraCommand.class
     })
 public final class BenchmarkMain {
   private BenchmarkMain() {}

@@ -43,9 +43,7 @@ final class PageCommand implements Callable<Integer> {
         .scenarios()
         .forEach((name, variants) -> {
           // Only tuning needs the CPU times of the whole job.
-          if (!LatencyPage.shows(name)
-              && !name.contains(JobRound.CPU)
-              && !ComparedCase.RETIRED.containsKey(name)) {
+          if (!LatencyPage.shows(name) && !name.contains(JobRound.CPU)) {
             text.append("### " + title(name) + "\n\n" + Tables.markdown(variants) + "\n");
           }
         });

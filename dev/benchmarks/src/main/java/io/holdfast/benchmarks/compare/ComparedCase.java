@@ -31,9 +31,7 @@ import io.holdfast.benchmarks.load.Load.Read;
 import io.holdfast.benchmarks.load.Load.Recover;
 import io.holdfast.benchmarks.load.Load.StoredStreams;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A case in which variants are compared.
@@ -54,19 +52,6 @@ public record ComparedCase(String name, String description, Load load, List<Vari
   private static final List<Variant> STRICT = List.of(HOLDFAST_API_STRICT);
   private static final List<Variant> SWITCHES =
       List.of(HOLDFAST, HOLDFAST_NO_FENCE, HOLDFAST_NO_FEED, HOLDFAST_NEITHER);
-
-  /** The cases that are no longer measured, and their replacements. */
-  public static final Map<String, String> RETIRED =
-      Map.of(
-          "log", "job",
-          "writers-100", "writers-1000",
-          "batch-100", "batch-10",
-          "zipf", "hot-stream",
-          "api-zipf", "api-hot-stream",
-          "versions", "activate-1",
-          "take-over", "activate-1",
-          "activate-1000", "activate-1000000",
-          "activate-100000", "activate-1000000");
 
   /** All cases. */
   static final List<ComparedCase> ALL =
@@ -188,17 +173,6 @@ public record ComparedCase(String name, String description, Load load, List<Vari
       String name, String description, Load load, List<Variant> variants) {
     return new ComparedCase(
         name, description, load, variants.stream().flatMap(Variant::withBaseline).toList());
-  }
-
-  /** This case with the journal without fence and feed, if it measures persistent actors. */
-  ComparedCase withFloor() {
-    return variants.contains(HOLDFAST)
-        ? new ComparedCase(
-            name,
-            description,
-            load,
-            Stream.concat(variants.stream(), Stream.of(HOLDFAST_NEITHER)).distinct().toList())
-        : this;
   }
 
   static List<String> names() {

@@ -3,8 +3,6 @@ package io.holdfast.benchmarks.compare;
 
 import io.holdfast.benchmarks.database.CassandraNodes;
 import io.holdfast.benchmarks.harness.RunOptions;
-import io.holdfast.benchmarks.job.JobCommand;
-import io.holdfast.benchmarks.job.RetiredCommands;
 import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;
 import io.holdfast.benchmarks.subject.HoldfastNode;
@@ -31,13 +29,11 @@ public final class FeedCommand implements Callable<Integer> {
   /** The possible measurements. */
   enum Part {
     LOG,
-    DELIVERY,
-    /** Retired: runs the rebuild of {@link JobCommand}. */
-    CATCH_UP;
+    DELIVERY;
 
     @Override
     public String toString() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 
@@ -52,20 +48,6 @@ public final class FeedCommand implements Callable<Integer> {
       description =
           "How long to measure each case of the delivery, twice (default: ${DEFAULT-VALUE}).")
   private int deliverySeconds;
-
-  @Option(
-      names = "--events",
-      paramLabel = "N",
-      defaultValue = "1000000",
-      description = "Events of catch-up (default: ${DEFAULT-VALUE}).")
-  private int events;
-
-  @Option(
-      names = "--batch-events",
-      paramLabel = "N",
-      defaultValue = "10",
-      description = "Has no effect.")
-  int batchEvents;
 
   @Option(
       names = "--only",
@@ -87,9 +69,6 @@ public final class FeedCommand implements Callable<Integer> {
             : new Results();
     if (parts.contains(Part.DELIVERY)) {
       measureDelivery(results);
-    }
-    if (parts.contains(Part.CATCH_UP)) {
-      results.addAll(JobCommand.inPlaceOf("catch-up", RetiredCommands.job("rebuild", 1, events)));
     }
     options.report(
         "feed", results, Tables.blocks(results), Map.of("secondsPerDelivery", deliverySeconds));

@@ -41,11 +41,7 @@ enum Variant {
   /** Typed persistent actors on pekko-persistence-cassandra. */
   PEER,
   /** Sharded entities that check expected versions, on pekko-persistence-cassandra. */
-  PEER_ENTITY,
-  /** Retired: Pekko's journal in memory. The name is still accepted. */
-  MEMORY,
-  /** Retired: the bare driver. The name is still accepted. */
-  BARE;
+  PEER_ENTITY;
 
   /** A variant as a worker. Other builds read its JSON, so the names must stay. */
   record Start(Variant variant, Contact cassandra, String keyspace) implements Worker<Subject> {
@@ -58,11 +54,6 @@ enum Variant {
   private static final String FENCE_OFF =
       "holdfast.journal.class = io.holdfast.journal.UnfencedJournal\n";
   private static final String FEED_OFF = "holdfast.journal.feed = off\n";
-
-  /** This variant, or its replacement if it is retired. */
-  Variant current() {
-    return this == MEMORY || this == BARE ? HOLDFAST_NEITHER : this;
-  }
 
   /** The folder with the libraries of its class path, beside this program's jar. */
   String libraries() {
@@ -120,7 +111,6 @@ enum Variant {
               PeerNode.start(cassandra, keyspace, EntitySubject.SETTINGS),
               "pekko.persistence.cassandra.snapshot",
               EntitySubject.SNAPSHOTS);
-      case MEMORY, BARE -> throw new IllegalStateException(this + " is in no case");
     };
   }
 

@@ -3,7 +3,6 @@ package io.holdfast.benchmarks.database;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,16 +79,5 @@ public final class CassandraOptions {
       all.put("concurrent_writes", "128");
     }
     return all;
-  }
-
-  /** These options as {@code JobCommand} takes them. */
-  public List<String> forJob() {
-    Map<String, String> others = new LinkedHashMap<>(settings);
-    String sync = others.remove("commitlog_sync");
-    List<String> options = new ArrayList<>();
-    options.add("--replicas=" + replicas);
-    options.add(sync == null || sync.equals("periodic") ? "--sync=periodic" : "--sync=durable");
-    others.forEach((name, value) -> options.add("--cassandra-setting=" + name + "=" + value));
-    return options;
   }
 }

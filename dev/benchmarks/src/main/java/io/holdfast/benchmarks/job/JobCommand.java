@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -124,12 +123,6 @@ public final class JobCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "Where the results go (default: target/job.json of the module).")
   private Path json = RunOptions.folder().resolve("job.json");
-
-  /** Measures with these options, in place of a retired benchmark. */
-  public static Results inPlaceOf(String retired, List<String> options) throws Exception {
-    System.err.printf("%s is retired; running job %s%n", retired, String.join(" ", options));
-    return CommandLine.populateCommand(new JobCommand(), options.toArray(String[]::new)).measure();
-  }
 
   @Override
   public Integer call() throws Exception {

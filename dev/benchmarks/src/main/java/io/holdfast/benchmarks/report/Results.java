@@ -30,7 +30,7 @@ public final class Results {
   }
 
   /** Adds the scenarios of another run. They replace those with the same names. */
-  public void addAll(Results other) {
+  private void addAll(Results other) {
     scenarios.putAll(other.scenarios);
   }
 
