@@ -7,7 +7,6 @@ import io.holdfast.sample.common.Commands;
 import io.holdfast.sample.common.CommonPool;
 import io.holdfast.sample.common.Console;
 import io.holdfast.sample.demo.DemoCommand;
-import io.holdfast.sample.failover.FailoverCommand;
 import picocli.CommandLine;
 
 /** The entry point of {@code ./demo}. */
@@ -31,7 +30,6 @@ public final class DemoMain {
   static CommandLine commands(Console console) {
     return new CommandLine(new DemoCommand(console))
         .addSubcommand(new ServeCommand(console))
-        .addSubcommand(new NodeCommand(console))
-        .addSubcommand(new FailoverCommand(console));
+        .addSubcommand(new NodeCommand(console));
   }
 }

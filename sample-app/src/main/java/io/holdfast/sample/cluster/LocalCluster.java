@@ -27,7 +27,6 @@ public final class LocalCluster implements AutoCloseable {
   private final List<Integer> httpPorts;
   private final List<Integer> remotingPorts;
   private final List<NodeProcess> nodes = new ArrayList<>();
-  private int restarts;
 
   /**
    * The settings of the nodes.
@@ -98,7 +97,7 @@ public final class LocalCluster implements AutoCloseable {
     LocalCluster cluster = new LocalCluster(settings);
     try {
       for (int i = 0; i < settings.size(); i++) {
-        cluster.nodes.add(cluster.launch(i, ""));
+        cluster.nodes.add(cluster.launch(i));
       }
       return cluster;
     } catch (RuntimeException e) {
@@ -107,12 +106,12 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  private NodeProcess launch(int index, String suffix) {
+  private NodeProcess launch(int index) {
     List<String> arguments = new ArrayList<>(common);
     arguments.add("--port=" + remotingPorts.get(index));
     arguments.add("--http-port=" + httpPorts.get(index));
     arguments.add("--management-port=0");
-    return NodeProcess.start("node-" + (index + 1) + suffix, isLongLived, arguments, environment);
+    return NodeProcess.start("node-" + (index + 1), isLongLived, arguments, environment);
   }
 
   /** The remoting addresses of all nodes, separated by commas. */
@@ -135,16 +134,6 @@ public final class LocalCluster implements AutoCloseable {
 
   public List<NodeProcess> nodes() {
     return List.copyOf(nodes);
-  }
-
-  /** Replaces each process that has ended. The new one has the same ports and another log. */
-  public void restartEnded() {
-    for (int i = 0; i < nodes.size(); i++) {
-      if (!nodes.get(i).isAlive()) {
-        restarts++;
-        nodes.set(i, launch(i, "-restart-" + restarts));
-      }
-    }
   }
 
   @Override
