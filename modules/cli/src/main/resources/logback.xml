@@ -10,8 +10,6 @@
   <logger name="io.holdfast" level="ERROR"/>
   <!-- Why an expiry spares all streams of a subscription. -->
   <logger name="io.holdfast.internal.subscription.operations.NeededStreams" level="WARN"/>
-  <!-- Deprecated settings. -->
-  <logger name="io.holdfast.internal.settings" level="WARN"/>
   <appender name="WITH_TIME" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>

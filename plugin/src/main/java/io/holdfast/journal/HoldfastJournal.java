@@ -93,8 +93,8 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
             .get(JournalSetup.class)
             .map(JournalSetup::clock)
             .orElse(InstantSource.system());
-    return JournalParts.of(
-        context(), storage(system, store), store, Section.at(config, path), Clocks.of(clock));
+    Section journal = Section.ofPlugin(system.settings().config(), store, "journal", config, path);
+    return JournalParts.of(context(), storage(system, store), store, journal, Clocks.of(clock));
   }
 
   CassandraStorage storage(ActorSystem system, String store) {

@@ -24,9 +24,9 @@ public final class HoldfastReadJournalProvider implements ReadJournalProvider {
     PekkoVersion.check();
     Config root = system.settings().config();
     String store = Section.storeAround(root, path, config);
+    Section query = Section.ofPlugin(root, store, "query", config, path);
     this.javaDsl =
-        new HoldfastReadJournal(
-            system, store, QuerySettings.of(Section.of(root, store), Section.at(config, path)));
+        new HoldfastReadJournal(system, store, QuerySettings.of(Section.of(root, store), query));
     this.scalaDsl = new HoldfastScalaReadJournal(javaDsl);
   }
 

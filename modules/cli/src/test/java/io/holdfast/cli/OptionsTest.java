@@ -3,17 +3,15 @@ package io.holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import io.holdfast.cli.common.ConnectionOptions;
 import io.holdfast.cli.common.ExitCode;
-import io.holdfast.internal.settings.Section;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Options and configuration files, without a Cassandra. */
 class OptionsTest {
@@ -33,22 +31,41 @@ class OptionsTest {
     assertThat(refused.err()).contains("HOLDFAST_NOT_SET").doesNotContain("\tat ");
   }
 
-  @Test
-  void leavesOutANodesSettingsForKubernetes(@TempDir Path folder) throws Exception {
-    Path file = folder.resolve("node.conf");
-    Files.writeString(file, "holdfast { kubernetes.enabled = on, cassandra.keyspace = orders }");
-    ConnectionOptions options = new ConnectionOptions();
-    Config config = CommandLine.populateCommand(options, "--config", file.toString()).config();
-    assertThat(config.hasPath("holdfast.kubernetes")).isFalse();
-    assertThat(config.getString("holdfast.cassandra.keyspace")).isEqualTo("orders");
+  /** The tool has the console, but neither the starter nor the module for Kubernetes. */
+  @ParameterizedTest
+  @ValueSource(strings = {"holdfast", "tenant2"})
+  void readsTheWholeConfigurationOfAService(String store, @TempDir Path folder) throws Exception {
+    Path file =
+        Files.writeString(
+            folder.resolve("node.conf"),
+            """
+            holdfast {
+              kubernetes { enabled = on, label-value = orders }
+              console { enabled = on, port = 7000 }
+              spring.system-name = orders
+              sample.http.port = 8080
+            }
+            tenant2 = ${holdfast} { cassandra.keyspace = tenant2 }
+            tenant2.other-journal = ${holdfast.journal}
+            orders.currency = EUR
+            """);
+    Tool.Result printed =
+        UNREACHABLE.run("schema", "print", "--config", file.toString(), "--store", store);
+    assertThat(printed.code()).as(printed.err()).isEqualTo(ExitCode.FINE);
+    assertThat(printed.out()).contains("CREATE KEYSPACE");
   }
 
-  @Test
-  void readsTheConfigurationOfAnEarlierRelease() {
-    String file = "../../plugin/src/test/released/7e87b16.conf";
-    Tool.Result printed = UNREACHABLE.run("schema", "print", "--config", file);
-    assertThat(printed.code()).as(printed.err()).isEqualTo(ExitCode.FINE);
-    assertThat(LoggerFactory.getLogger(Section.class).isWarnEnabled()).isTrue();
+  @ParameterizedTest
+  @CsvSource({
+    "holdfast.journal.fencing, remove it",
+    "holdfast.query.page-size, the nearest is holdfast.advanced.page-size",
+    "holdfast.console.actoins, the nearest is holdfast.console.actions"
+  })
+  void refusesAnUnknownSetting(String path, String remedy, @TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("node.conf"), path + " = off");
+    Tool.Result refused = UNREACHABLE.run("schema", "print", "--config", file.toString());
+    assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
+    assertThat(refused.err()).contains(path + ": there is no such setting; " + remedy);
   }
 
   @Test

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The settings that exist: those of all {@code reference.conf} files, the deprecated ones, and
- * those that the driver reads although its file has no value for them.
+ * The settings that exist: those of all {@code reference.conf} files, and those that the driver
+ * reads although its file has no value for them.
  */
 final class KnownSettings {
   /** The sections that may stand in Spring's environment. */
@@ -33,9 +33,7 @@ final class KnownSettings {
 
   static KnownSettings in(ClassLoader loader) {
     KnownSettings known = new KnownSettings();
-    Config reference =
-        ConfigFactory.defaultReference(loader)
-            .withFallback(ConfigFactory.parseResources(loader, "io/holdfast/former-settings.conf"));
+    Config reference = ConfigFactory.defaultReference(loader);
     for (String section : SECTIONS) {
       reference
           .getConfig(section)
@@ -55,6 +53,8 @@ final class KnownSettings {
     }
     // Without its module, this setting must be refused, not ignored.
     known.add("holdfast.kubernetes.enabled", /* isList= */ false);
+    // The fence cannot be turned off: the store must see this variable to refuse it.
+    known.add("holdfast.journal.fencing", /* isList= */ false);
     return known;
   }
 
@@ -74,13 +74,42 @@ final class KnownSettings {
    * HOLDFAST_CASSANDRA_KEYSPACE}. Empty if there is none: Kubernetes makes variables such as {@code
    * HOLDFAST_SERVICE_HOST}, which mean something else. {@code PEKKO_CLUSTER_SEEDNODES_0} names an
    * element of a list.
+   *
+   * @throws IllegalArgumentException if it names an advanced setting in another section
    */
   List<String> pathOfVariable(String name) {
+    if (name.startsWith("HOLDFAST_") && !byVariable.containsKey(name)) {
+      refuseIfMisplaced(name);
+    }
     Matcher element = ELEMENT.matcher(name);
     List<String> list = element.matches() ? path(element.group(1)) : List.of();
     return isList(list)
         ? Stream.concat(list.stream(), Stream.of("[%s]".formatted(element.group(2)))).toList()
         : path(name);
+  }
+
+  /**
+   * Refuses a variable that begins with a store's section, and ends with a setting of {@code
+   * advanced}. Other unknown variables may be the application's own.
+   */
+  private void refuseIfMisplaced(String name) {
+    String plain = name.replace("_", "");
+    List<List<String>> ours =
+        byVariable.values().stream().filter(path -> path.getFirst().equals("holdfast")).toList();
+    if (ours.stream().noneMatch(path -> plain.startsWith(joined("", path.subList(0, 2))))) {
+      return;
+    }
+    for (List<String> path : ours) {
+      if (path.get(1).equals("advanced")
+          && plain.endsWith(joined("", path.subList(2, path.size())))) {
+        throw new IllegalArgumentException(
+            "%s: there is no such setting; the nearest is %s".formatted(name, joined("_", path)));
+      }
+    }
+  }
+
+  private static String joined(String separator, List<String> path) {
+    return String.join(separator, path).replace("-", "").toUpperCase(Locale.ROOT);
   }
 
   private List<String> path(String variable) {

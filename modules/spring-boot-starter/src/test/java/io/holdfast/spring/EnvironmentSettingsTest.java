@@ -124,20 +124,6 @@ class EnvironmentSettingsTest {
   }
 
   @Test
-  void readsFormerNamesFromPropertiesAndVariables() {
-    environment
-        .withProperty("holdfast.query.page-size", "5")
-        .getPropertySources()
-        .addFirst(
-            new SystemEnvironmentPropertySource(
-                "variables", Map.of("HOLDFAST_JOURNAL_REPLAYPAGESIZE", "7")));
-
-    assertThat(settings().getConfig("holdfast").root().unwrapped())
-        .isEqualTo(
-            Map.of("query", Map.of("page-size", "5"), "journal", Map.of("replay-page-size", "7")));
-  }
-
-  @Test
   void resolvesPlaceholders() {
     environment
         .withProperty("tenant", "north")

@@ -3,13 +3,12 @@ package io.holdfast.internal.journal;
 
 import io.holdfast.internal.fence.WriterSettings;
 import io.holdfast.internal.settings.BatchSettings;
-import io.holdfast.internal.settings.FormerSettings;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;
 
 /**
  * The journal's section, and the section {@code advanced.journal} of its store, parsed and checked
- * once. {@code reference.conf} explains their keys; {@link FormerSettings} honours deprecated ones.
+ * once. {@code reference.conf} explains their keys.
  *
  * @param maxBatchSizePath the path of the setting that limits the events of a batch
  * @param replayPatience how long a replay waits for memory for its reads; shorter than the timeout
@@ -25,7 +24,7 @@ public record JournalSettings(
   private static final int NO_LOG = 0;
 
   public static JournalSettings of(Section store, Section journal, int partitionSize) {
-    Section advanced = FormerSettings.advanced(store, "journal", journal);
+    Section advanced = store.section("advanced");
     Section advancedJournal = advanced.section("journal");
     int configuredBatchSize = BatchSettings.maxBatchSize(journal);
     int maxOpenLogRows =

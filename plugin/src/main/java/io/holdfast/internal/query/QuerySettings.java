@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.query;
 
-import io.holdfast.internal.settings.FormerSettings;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;
 
@@ -28,6 +27,6 @@ public record QuerySettings(
         section.positiveTime("refresh-interval"),
         section.positiveTime("settle-timeout"),
         section.pathOf("settle-timeout"),
-        FormerSettings.advanced(store, "query", section).integer("page-size", 1, 10_000));
+        store.integer("advanced.page-size", 1, 10_000));
   }
 }

@@ -25,7 +25,6 @@ import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.serialization.GzipPayloads;
 import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.internal.serialization.SubjectKeyStore;
-import io.holdfast.internal.settings.FormerSettings;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.RecordedEvent;
@@ -172,11 +171,9 @@ public final class StreamReader implements StoredStreams {
     this.storage = CassandraStorage.of(system, store);
     this.feed = Feed.get(system, store);
     Section sections = Section.ofStore(system.classicSystem().settings().config(), store);
-    this.settled =
-        new SettledEvents(
-            system.classicSystem(), storage, QuerySettings.of(sections), Clocks.system());
-    this.pageSize =
-        FormerSettings.advanced(sections, "event-store").integer("page-size", 1, 10_000);
+    QuerySettings settings = QuerySettings.of(sections);
+    this.settled = new SettledEvents(system.classicSystem(), storage, settings, Clocks.system());
+    this.pageSize = settings.pageSize();
     this.end = end;
     this.subjectKeys = new SubjectKeyStorage(system, store);
     this.search = new RowSearch(system.classicSystem(), storage);

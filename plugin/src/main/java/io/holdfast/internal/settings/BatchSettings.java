@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.settings;
 
-import java.util.Locale;
-
 /** The journal's limits for batches. Other parts read them too, and need the same ranges. */
 public final class BatchSettings {
   /**
@@ -12,23 +10,11 @@ public final class BatchSettings {
   public static final int MAX_LOGGED_BYTES = 1 << 20;
 
   private static final int MAX_ROWS = 65_535;
-  private static final int FORMER_MAX_ROWS = 10_000_000;
 
   private BatchSettings() {}
 
   /** The most sequence numbers in a batch. The binary protocol counts its rows in two bytes. */
   public static int maxBatchSize(Section journal) {
-    int given = journal.integer("max-batch-size", Integer.MIN_VALUE, Integer.MAX_VALUE);
-    if (given > MAX_ROWS && given <= FORMER_MAX_ROWS) {
-      FormerSettings.warn(
-          String.format(
-              Locale.ROOT,
-              "%s = %,d: counts as %,d, the most rows of a request; set it to that or less",
-              journal.pathOf("max-batch-size"),
-              given,
-              MAX_ROWS));
-      return MAX_ROWS;
-    }
     return journal.integer("max-batch-size", 1, MAX_ROWS);
   }
 

@@ -5,10 +5,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -29,13 +27,9 @@ public final class Section {
 
   private final String path;
 
-  /** Maps a setting's path to its deprecated path, if the user has set only that one. */
-  private final Map<String, String> redirects;
-
-  private Section(Config root, String path, Map<String, String> redirects) {
+  private Section(Config root, String path) {
     this.root = root;
     this.path = path;
-    this.redirects = redirects;
   }
 
   /**
@@ -53,9 +47,19 @@ public final class Section {
               .formatted(store, store));
     }
     UnknownSettings.refuse(root, store);
-    Section section = of(root, store);
-    FormerSettings.check(section); // Warns of deprecated names.
-    return section;
+    return of(root, store);
+  }
+
+  /**
+   * The section of a store's plugin. It may be outside the store's section, or given at run time.
+   *
+   * @param kind the name of such a plugin's section in {@code reference.conf}
+   * @throws IllegalArgumentException if it has an unknown setting
+   */
+  public static Section ofPlugin(
+      Config root, String store, String kind, Config section, String path) {
+    UnknownSettings.refuseInPlugin(root, store, kind, section, path);
+    return at(section, path);
   }
 
   private static boolean hasPath(Config root, String path) {
@@ -112,7 +116,7 @@ public final class Section {
 
   /** The section at a path of the whole configuration. */
   public static Section of(Config root, String path) {
-    return new Section(root, path, Map.of());
+    return new Section(root, path);
   }
 
   /** A section that was extracted from the configuration, as Pekko does for its plugins. */
@@ -121,24 +125,11 @@ public final class Section {
   }
 
   public Section section(String key) {
-    return new Section(root, pathOf(key), redirects);
-  }
-
-  /** This section, but the value of a key, and its path in errors, are those of another key. */
-  Section redirect(String key, Section other, String otherKey) {
-    String target = other.pathOf(otherKey);
-    Map<String, String> more = new HashMap<>(redirects);
-    more.put(pathOf(key), target);
-    return new Section(root.withValue(target, other.root.getValue(target)), path, more);
-  }
-
-  boolean has(String key) {
-    return root.hasPath(pathOf(key));
+    return new Section(root, pathOf(key));
   }
 
   public String pathOf(String key) {
-    String full = path + "." + key;
-    return redirects.getOrDefault(full, full);
+    return path + "." + key;
   }
 
   public boolean flag(String key) {
@@ -202,16 +193,11 @@ public final class Section {
     return Optional.of(value);
   }
 
-  /** A duration of zero or more. One that is too long for a timer is cut, with a warning. */
+  /** A duration from zero to the longest time of a timer. */
   public Duration time(String key) {
     Duration value = value(Config::getDuration, key);
-    if (value.isNegative()) {
+    if (value.isNegative() || value.compareTo(LONGEST) > 0) {
       throw refused(key, text(key), "from 0 to %s days".formatted(LONGEST.toDays()));
-    } else if (value.compareTo(LONGEST) > 0) {
-      FormerSettings.warn(
-          "%s = %s: counts as %s days, the longest time of a timer; set it to that or less"
-              .formatted(pathOf(key), text(key), LONGEST.toDays()));
-      return LONGEST;
     }
     return value;
   }

@@ -9,18 +9,17 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds unknown settings of a store, whose name or section is wrong. Without this check they would
- * have no effect, and no message would say so. An application may have settings of its own beside
- * the store's sections, if they do not resemble ours; these get only a warning.
+ * have no effect, and no message would say so.
  */
 final class UnknownSettings {
   /** Settings that are not in {@code reference.conf}. An empty section may have any keys. */
@@ -32,6 +31,9 @@ final class UnknownSettings {
 
           # System properties of the embedded Cassandra.
           cassandra { java-home = "", cache = "", jars = "" }
+
+          # A configuration may be shared with a program that lacks these modules. If a module is there, its keys count.
+          console {}, kubernetes {}
 
           # The Spring Boot starter, the testkit, the sample application, benchmarks and chaos testing.
           spring {}, test {}, sample {}, demo {}, benchmarks {}, chaos {}
@@ -48,25 +50,36 @@ final class UnknownSettings {
 
   private final String store;
   private final ConfigObject known;
-  private final List<String> currentPaths = new ArrayList<>();
+  private final List<String> knownPaths = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
-  private UnknownSettings(String store, ConfigObject current) {
+  private UnknownSettings(Config root, String store) {
     this.store = store;
-    this.known = current.withFallback(FormerSettings.NAMES);
-    addPaths("", current); // Former names are accepted, but never suggested.
+    this.known = knownSettings(root);
+    addPaths("", known);
   }
 
-  /** Throws if there are unknown settings, and names the most similar known one for each. */
+  /** Throws if there are unknown settings, and names a similar known one for each. */
   static void refuse(Config root, String store) {
-    UnknownSettings unknown = new UnknownSettings(store, currentSettings(root));
-    unknown.compare("", root.getObject(store), unknown.known);
-    if (!unknown.problems.isEmpty()) {
-      throw new IllegalArgumentException(String.join("; ", unknown.problems));
+    UnknownSettings unknown = new UnknownSettings(root, store);
+    unknown.compare(store, "", root.getObject(store), unknown.known);
+    unknown.throwProblems();
+  }
+
+  /** The same for the section of a plugin, which has the settings of the store's {@code kind}. */
+  static void refuseInPlugin(Config root, String store, String kind, Config section, String path) {
+    UnknownSettings unknown = new UnknownSettings(root, store);
+    unknown.compare(path, kind + ".", section.root(), unknown.known.toConfig().getObject(kind));
+    unknown.throwProblems();
+  }
+
+  private void throwProblems() {
+    if (!problems.isEmpty()) {
+      throw new IllegalArgumentException(String.join("; ", problems));
     }
   }
 
-  private static ConfigObject currentSettings(Config root) {
+  private static ConfigObject knownSettings(Config root) {
     Config known =
         ConfigFactory.defaultReferenceUnresolved(UnknownSettings.class.getClassLoader())
             .getConfig(Section.DEFAULT_STORE)
@@ -82,84 +95,37 @@ final class UnknownSettings {
   private void addPaths(String prefix, ConfigObject section) {
     section.forEach((key, value) -> {
       String path = prefix + ConfigUtil.joinPath(key);
-      currentPaths.add(path);
+      knownPaths.add(path);
       if (value instanceof ConfigObject inner) {
         addPaths(path + ".", inner);
       }
     });
   }
 
-  private void compare(String prefix, ConfigObject section, ConfigObject knownSection) {
+  /**
+   * @param at the full path of {@code section}
+   * @param prefix the path of {@code knownSection} within a store, with its dot
+   */
+  private void compare(String at, String prefix, ConfigObject section, ConfigObject knownSection) {
     for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(section).entrySet()) {
-      String key = entry.getKey();
+      String key = ConfigUtil.joinPath(entry.getKey());
       ConfigValue value = entry.getValue();
-      String path = prefix + ConfigUtil.joinPath(key);
-      ConfigValue knownValue = knownSection.getOrDefault(key, sectionOfSamePlugin(value));
-      boolean isTopLevel = prefix.isEmpty();
-      if (knownValue == null && isTopLevel && belongsToApplication(key, value)) {
-        FormerSettings.warn( // Logs each text only once.
-            "%s.%s is no setting of Holdfast, and is ignored; the nearest is %s.%s. Put settings of your own outside '%s'"
-                .formatted(store, path, store, nearest(path), store));
-      } else if (knownValue == null) {
-        problems.add(
-            "%s.%s: there is no such setting; the nearest is %s.%s"
-                .formatted(store, path, store, nearest(path)));
+      ConfigValue knownValue =
+          knownSection.getOrDefault(entry.getKey(), sectionOfSamePlugin(value));
+      if (knownValue == null) {
+        String own =
+            prefix.isEmpty() ? ", and your own settings belong outside '%s'".formatted(store) : "";
+        String remedy =
+            nearest(prefix + key)
+                .map(other -> "the nearest is %s.%s".formatted(store, other))
+                .orElse("remove it");
+        problems.add("%s.%s: there is no such setting%s; %s".formatted(at, key, own, remedy));
       } else if (value instanceof ConfigObject inner
           && knownValue instanceof ConfigObject knownInner
           && !knownInner.isEmpty()) { // An empty section allows any keys.
-        compare(path + ".", inner, knownInner);
+        compare(at + "." + key, prefix + key + ".", inner, knownInner);
       }
     }
-  }
-
-  /** Whether an entry beside the store's sections is probably the application's own. */
-  private boolean belongsToApplication(String name, ConfigValue value) {
-    return known.keySet().stream().noneMatch(ours -> normalized(ours).equals(normalized(name)))
-        // These modules have common names, such as "port", which an application may use, too.
-        && !resemblesAnyIn(name, value, known.withoutKey("console").withoutKey("kubernetes"));
-  }
-
-  private static String normalized(String name) {
-    return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
-  }
-
-  /** Whether an entry is probably one from any level of a known section, misspelt or misplaced. */
-  private static boolean resemblesAnyIn(String name, ConfigValue value, ConfigObject section) {
-    return section.entrySet().stream()
-        .anyMatch(ours ->
-            resembles(name, value, ours.getKey(), ours.getValue())
-                || (ours.getValue() instanceof ConfigObject inner
-                    && resemblesAnyIn(name, value, inner)));
-  }
-
-  /** Sections resemble each other if their names are roughly alike, and they share a key. */
-  private static boolean resembles(
-      String name, ConfigValue value, String ourName, ConfigValue ours) {
-    if (!(value instanceof ConfigObject section)) {
-      return isSpeltLike(name, ourName);
-    }
-    if (!(ours instanceof ConfigObject ourSection)) {
-      return false;
-    }
-    if (ourSection.isEmpty()) {
-      return isSpeltLike(name, ourName);
-    }
-    boolean isRoughlyAlike =
-        distance(normalized(name), normalized(ourName)) <= Math.max(2, ourName.length() / 3);
-    return isRoughlyAlike && section.keySet().stream().anyMatch(key -> hasKey(ourSection, key));
-  }
-
-  /** Whether a section has this key at any level, allowing for typos. */
-  private static boolean hasKey(ConfigObject section, String key) {
-    return section.entrySet().stream()
-        .anyMatch(ours ->
-            isSpeltLike(key, ours.getKey())
-                || (ours.getValue() instanceof ConfigObject inner && hasKey(inner, key)));
-  }
-
-  /** Allows one typo in a name of 6–10 characters, two in one of 11–15, and so on. */
-  private static boolean isSpeltLike(String name, String ours) {
-    return distance(name, ours) <= (ours.length() - 1) / 5;
   }
 
   /**
@@ -182,12 +148,21 @@ final class UnknownSettings {
         : "";
   }
 
-  /** Prefers a setting with the same name in another section. */
-  private String nearest(String path) {
-    return Collections.min(
-        currentPaths,
-        Comparator.comparingInt((String other) -> distance(name(path), name(other)))
-            .thenComparingInt(other -> distance(path, other)));
+  /**
+   * Prefers a setting with the same name in another section. Empty if no name is similar, because a
+   * user might give the value to an unrelated setting.
+   */
+  private Optional<String> nearest(String path) {
+    String name = name(path).toLowerCase(Locale.ROOT);
+    return knownPaths.stream()
+        .filter(other -> isSimilar(name, name(other)))
+        .min(
+            Comparator.comparingInt((String other) -> distance(name, name(other)))
+                .thenComparingInt(other -> distance(path, other)));
+  }
+
+  private static boolean isSimilar(String one, String other) {
+    return distance(one, other) <= Math.max(one.length(), other.length()) / 2;
   }
 
   private static String name(String path) {

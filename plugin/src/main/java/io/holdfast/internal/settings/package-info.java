@@ -3,7 +3,7 @@
  * Reads the configuration and refuses wrong values. The message names the path and the allowed
  * range.
  *
- * <p><b>Tests.</b> In this package, start with {@code SectionTest}, {@code FormerSettingsTest} and
+ * <p><b>Tests.</b> In this package, start with {@code SectionTest}, {@code UnknownSettingsTest} and
  * {@code ReleasedSettingsTest}. Elsewhere in this module, see {@code
  * io.holdfast.ReferenceConfigTest}.
  */

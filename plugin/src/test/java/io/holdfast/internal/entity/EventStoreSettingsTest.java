@@ -29,7 +29,8 @@ class EventStoreSettingsTest {
   @CsvSource({
     "journal, nothing, the section of a journal",
     "entity-type, ' ', a name",
-    "read-timeout, -1 s, from 0 to 200 days"
+    "read-timeout, -1 s, from 0 to 200 days",
+    "passivate-after, 201 days, from 0 to 200 days"
   })
   void refusesWhatNoStreamCouldUse(String key, String value, String must) {
     String path = "holdfast.event-store." + key;

@@ -34,12 +34,11 @@ class JournalSettingsTest {
   }
 
   @Test
-  void takesFormerNamesUnlessTheirSuccessorsAreChanged() {
-    String former =
-        "holdfast.journal { max-overlapping-fence-reads = 3, max-open-log-rows = 4, max-remembered-streams = 5 }\n";
-    assertThat(settings(former, 100).writer()).isEqualTo(new WriterSettings(3, 4, 100, 5));
-    assertThat(settings(former + "holdfast.advanced.journal.max-open-log-rows = 9", 100).writer())
-        .isEqualTo(new WriterSettings(3, 9, 100, 5));
+  void takesTheAdvancedSettings() {
+    String advanced =
+        "holdfast.advanced.journal { max-overlapping-fence-reads = 3, max-open-log-rows = 4, max-remembered-streams = 5 }";
+    assertThat(settings(advanced, 100).writer()).isEqualTo(new WriterSettings(3, 4, 100, 5));
+    assertThat(settings("holdfast.advanced.page-size = 7", 100).replayPageSize()).isEqualTo(7);
   }
 
   @Test
@@ -52,12 +51,12 @@ class JournalSettingsTest {
   @ParameterizedTest
   @CsvSource({
     "holdfast.journal.max-batch-size, 0",
-    "holdfast.journal.max-batch-size, 10000001",
+    "holdfast.journal.max-batch-size, 65536",
     "holdfast.journal.max-batch-bytes, 1023",
     "holdfast.journal.max-batch-bytes, 17 MiB",
     "holdfast.advanced.journal.max-overlapping-fence-reads, 0",
     "holdfast.advanced.journal.max-overlapping-fence-reads, 101",
-    "holdfast.journal.max-open-log-rows, 101",
+    "holdfast.advanced.journal.max-open-log-rows, 101",
     "holdfast.advanced.journal.max-remembered-streams, -1"
   })
   void refusesValuesOutOfRange(String key, String value) {

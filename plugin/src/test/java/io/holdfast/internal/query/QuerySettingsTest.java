@@ -24,6 +24,11 @@ class QuerySettingsTest {
     assertThat(parse("").writePlugin()).isEqualTo("journal");
   }
 
+  @Test
+  void takesThePageSizeOfItsStore() {
+    assertThat(parse("holdfast.advanced.page-size = 7").pageSize()).isEqualTo(7);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "refresh-interval = 0 s, holdfast.query.refresh-interval",

@@ -118,9 +118,7 @@ class ConsoleTest {
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
     keyspace = CASSANDRA.newKeyspaceName();
-    // An application's own holdfast.port is not a misplaced setting of the console.
-    cluster =
-        TestCluster.start(CASSANDRA, keyspace, 1, "holdfast.console.port = 0, holdfast.port = 1");
+    cluster = TestCluster.start(CASSANDRA, keyspace, 1, "holdfast.console.port = 0");
     ActorSystem<Void> system = cluster.node(0).system();
     MasterKey key =
         MasterKey.ofFile(

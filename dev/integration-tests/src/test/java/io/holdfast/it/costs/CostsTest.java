@@ -42,7 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Compares the costs of three nodes with docs/internals/costs.md, which also states the slack.
- * {@code -Dholdfast.costs.record} rewrites the table instead. It runs alone, because timers
+ * {@code -Dholdfast.test.costs.record} rewrites the table instead. It runs alone, because timers
  * allocate while a call waits for a busy machine.
  */
 @Tag("slow")
@@ -92,7 +92,7 @@ class CostsTest {
     countCalls(ids.get(1), ids.get(2).next());
 
     CostTable table = new CostTable();
-    if (System.getProperty("holdfast.costs.record") != null) {
+    if (System.getProperty("holdfast.test.costs.record") != null) {
       for (Map.Entry<String, Cost> call : ofCalls.entrySet()) {
         table.record(call.getKey(), call.getValue());
       }

@@ -4,6 +4,7 @@ package io.holdfast.it.journal;
 import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -11,6 +12,7 @@ import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.query.HoldfastReadJournal;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.persistence.JournalProtocol;
+import org.apache.pekko.persistence.JournalProtocol.ReplayMessagesFailure;
+import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.typed.PersistenceId;
@@ -25,6 +30,7 @@ import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -92,6 +98,27 @@ class RuntimeConfigurationTest {
           .hasMessageContaining("configuration of the actor system");
       write(node.system());
       assertThat(get(query(node.system()))).containsExactly(adapted, adapted);
+    }
+  }
+
+  @Test
+  void refusesUnknownSettings() {
+    Config wrong =
+        ConfigFactory.parseString("module-journal.fencing = off, module-query.page-size = 5")
+            .withFallback(MODULE);
+    try (JournalSystem node = JournalSystem.start(CASSANDRA, KEYSPACES.empty(), "")) {
+      TestKit actor = new TestKit(node.system());
+      Persistence.get(node.system())
+          .journalFor("module-journal", wrong)
+          .tell(new JournalProtocol.ReplayMessages(1, 1, 1, "a", actor.getRef()), actor.getRef());
+      assertThat(actor.expectMsgClass(Patience.LIMIT, ReplayMessagesFailure.class).cause())
+          .hasMessageContaining("module-journal.fencing: there is no such setting");
+
+      assertThatThrownBy(() ->
+              PersistenceQuery.get(node.system())
+                  .getReadJournalFor(HoldfastReadJournal.class, "module-query", wrong))
+          .hasStackTraceContaining(
+              "module-query.page-size: there is no such setting; the nearest is holdfast.advanced.page-size");
     }
   }
 

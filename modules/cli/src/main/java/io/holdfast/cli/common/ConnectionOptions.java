@@ -143,8 +143,7 @@ public final class ConnectionOptions {
       Config ofOptions = ConfigFactory.parseMap(optionsAsSettings(), "the command line");
       Config ofFile = file == null ? ConfigFactory.empty() : ConfigFactory.parseFile(file.toFile());
       Config merged = ofOptions.withFallback(ofFile).withFallback(ConfigFactory.parseMap(TIMEOUTS));
-      // The tool lacks that module, and would warn of its settings in a node's file.
-      return withDatacenter(ConfigFactory.load(merged).withoutPath("holdfast.kubernetes"));
+      return withDatacenter(ConfigFactory.load(merged));
     } catch (ConfigException e) {
       throw new IllegalArgumentException("The configuration is wrong: " + e.getMessage(), e);
     }

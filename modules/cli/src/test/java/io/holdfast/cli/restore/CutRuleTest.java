@@ -11,13 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Runs the {@link CutSimulation}. {@code -Dholdfast.restore.histories} sets the number of seeds.
- */
+/** Runs the {@link CutSimulation}. {@code -Dholdfast.test.histories} sets the number of seeds. */
 @Tag("slow")
 @Tag("cli")
 class CutRuleTest {
-  private static final int HISTORIES = Integer.getInteger("holdfast.restore.histories", 100);
+  private static final int HISTORIES = Integer.getInteger("holdfast.test.histories", 100);
 
   private static Optional<String> firstViolation(Bug bug) {
     return LongStream.range(0, HISTORIES)

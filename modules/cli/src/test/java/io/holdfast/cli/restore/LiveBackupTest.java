@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Restores backups that were taken under load, with each part of each table from its own moment.
  * The last restore goes back by three days. The operator forgets tables and is interrupted, and
- * nodes try to start too early. {@code -Dholdfast.restore.seed} repeats the choices of a run, and
- * {@code -Dholdfast.restore.backups} sets their number.
+ * nodes try to start too early. {@code -Dholdfast.test.seed} repeats the choices of a run, and
+ * {@code -Dholdfast.test.backups} sets their number.
  */
 @Tag("slow")
 @Tag("cli")
@@ -46,8 +46,8 @@ class LiveBackupTest {
 
   @Test
   void restoresEachToARightBusinessResult(@TempDir Path folder) throws Exception {
-    long seed = Long.getLong("holdfast.restore.seed", System.nanoTime());
-    System.out.println("holdfast.restore.seed=" + seed);
+    long seed = Long.getLong("holdfast.test.seed", System.nanoTime());
+    System.out.println("holdfast.test.seed=" + seed);
     Random random = new Random(seed);
     clients = new Bank.Clients(folder);
     List<Backup> backups = new ArrayList<>();
@@ -55,7 +55,7 @@ class LiveBackupTest {
       bank.open(seed);
       await().until(() -> bank.receipts() > 0);
       clients.awaitCalls(100);
-      while (backups.size() < Integer.getInteger("holdfast.restore.backups", 2)) {
+      while (backups.size() < Integer.getInteger("holdfast.test.backups", 2)) {
         backups.add(take(random, /* eventsFirst= */ backups.isEmpty()));
       }
       Bank.Moment beforeMistake = clients.now();

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Prints how long {@code return-to-service} takes for a real snapshot, and how many reads it makes.
  * Each stream has 50 events in five batches, and the last 1,000 events are removed. {@code
- * -Dholdfast.restore.events} sets the size of the store.
+ * -Dholdfast.test.events} sets the size of the store.
  */
 @Tag("exhaustive")
 @Tag("alone")
 class RestoreTimeTest {
-  private static final int EVENTS = Integer.getInteger("holdfast.restore.events", 100_000);
+  private static final int EVENTS = Integer.getInteger("holdfast.test.events", 100_000);
   private static final int BATCH = 10;
   private static final int STREAMS = EVENTS / BATCH / 5;
 

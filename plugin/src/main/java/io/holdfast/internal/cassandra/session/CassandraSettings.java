@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.settings.BatchSettings;
-import io.holdfast.internal.settings.FormerSettings;
 import io.holdfast.internal.settings.ReadSettings;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;
@@ -70,11 +69,11 @@ public record CassandraSettings(
     Section ofStore = Section.ofStore(root, store);
     Section section = ofStore.section("cassandra");
     Section journal = ofStore.section("journal");
-    Section advanced = FormerSettings.advanced(ofStore, "cassandra");
+    Section advanced = ofStore.section("advanced");
     return new CassandraSettings(
         store,
         keyspace(section),
-        replication(section, store),
+        replication(section),
         consistency(section),
         journal.flag("feed"),
         ofStore.section("feed").flag("copies"),
@@ -137,9 +136,16 @@ public record CassandraSettings(
         .orElseThrow(() -> section.refused("consistency", "'" + name + "'", must));
   }
 
-  private static Map<String, String> replication(Section section, String store) {
+  private static Map<String, String> replication(Section section) {
     Map<String, String> options = replicationOptions(section);
-    upgradeOrRefuseFormerForm(options, section, store);
+    // Any option besides the class and the factor names a data centre.
+    if (options.containsKey(Replication.FACTOR) && options.size() > 2) {
+      throw section.refused(
+          REPLICATION,
+          options.toString(),
+          "replication_factor or data centres by name, not both. Name all data centres, and remove"
+              + " the factor; in a copy of another store's section, set replication_factor = null");
+    }
     String must =
         "a class and what it needs, as in { class = NetworkTopologyStrategy, datacenter1 = 3 }";
     // This adds the default. One in reference.conf would be merged with the application's options.
@@ -162,29 +168,6 @@ public record CassandraSettings(
       }
     }
     return options;
-  }
-
-  /**
-   * Two deprecated forms are accepted: only the class, or a factor beside named data centres. Only
-   * the default store may have the second: a copy of its section would inherit a factor unnoticed.
-   */
-  private static void upgradeOrRefuseFormerForm(
-      Map<String, String> options, Section section, String store) {
-    // Any option besides the class and the factor names a data centre.
-    boolean hasFactorAndNames = options.containsKey(Replication.FACTOR) && options.size() > 2;
-    if (options.getOrDefault("class", "").endsWith("NetworkTopologyStrategy")
-        && (options.size() == 1 || (hasFactorAndNames && store.equals(Section.DEFAULT_STORE)))) {
-      options.putIfAbsent(Replication.FACTOR, "1");
-      FormerSettings.warn(
-          "%s = %s: replication_factor applies to each data centre that is not named. This form is deprecated; name all data centres instead, as in { class = NetworkTopologyStrategy, datacenter1 = 3 }"
-              .formatted(section.pathOf(REPLICATION), options));
-    } else if (hasFactorAndNames) {
-      throw section.refused(
-          REPLICATION,
-          options.toString(),
-          "replication_factor or data centres by name, not both; a copy of another store's section"
-              + " has what that one sets: take it away, as in replication_factor = null");
-    }
   }
 
   /** How many requests one step of a start has in flight. It leaves room for the other steps. */

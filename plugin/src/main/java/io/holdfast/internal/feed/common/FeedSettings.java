@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.common;
 
-import io.holdfast.internal.settings.FormerSettings;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,7 +24,7 @@ public record FeedSettings(
     int maxParallelReads) {
   public static FeedSettings of(Section store) {
     Section section = store.section("feed");
-    Section advanced = FormerSettings.advanced(store, "feed").section("feed");
+    Section advanced = store.section("advanced.feed");
     return new FeedSettings(
         section.periodOrOff("retention"),
         advanced.positiveTime("retention-interval"),

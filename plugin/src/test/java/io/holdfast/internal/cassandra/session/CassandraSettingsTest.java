@@ -52,6 +52,7 @@ class CassandraSettingsTest {
   @ValueSource(
       strings = {
         "replication { datacenter1 = 3 }",
+        "replication { class = NetworkTopologyStrategy }",
         "replication { class = NetworkTopologyStrategy, dc.east = 3 }",
         "replication { class = SimpleStrategy, replication_factor = 0 }",
         "replication.replication_factor = 0",
@@ -65,20 +66,21 @@ class CassandraSettingsTest {
   }
 
   @Test
-  void theFirstStoreMayHaveAFactorBesideDataCentres() {
-    assertThat(
+  void refusesAFactorBesideDataCentres() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() ->
             replication(
                 "replication { class = NetworkTopologyStrategy, replication_factor = 1, dc1 = 3 }"))
-        .isEqualTo(
-            Map.of("class", "NetworkTopologyStrategy", "replication_factor", "1", "dc1", "3"));
+        .withMessageContainingAll(
+            "holdfast.cassandra.schema.replication", "not both", "Name all data centres");
   }
 
   @Test
-  void takesTheFormerNamesOfWriteGroups() {
-    String former = "max-streams = 3, max-bytes = 4 KiB, max-partial-requests = 5";
+  void takesTheLimitsOfWriteGroups() {
+    String limits = "max-streams = 3, max-bytes = 4 KiB, max-partial-requests = 5";
     CassandraSettings settings =
         CassandraSettings.of(
-            ConfigFactory.parseString("holdfast.cassandra.write-groups { %s }".formatted(former))
+            ConfigFactory.parseString("holdfast.advanced.write-groups { %s }".formatted(limits))
                 .withFallback(ConfigFactory.load()),
             "holdfast");
     assertThat(settings.maxRequestPartitions()).isEqualTo(3);

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 
 class FeedSettingsTest {
   @Test
-  void takesFormerNames() {
+  void takesTheAdvancedSettingsOfItsStore() {
     Config root =
         ConfigFactory.parseString(
-                "tenant2 = ${holdfast} { feed { settle-delay = 3 s, max-events-ahead = 4, max-parallel-reads = 5 } }")
+                "tenant2 = ${holdfast} { advanced.feed { settle-delay = 3 s, max-events-ahead = 4, max-parallel-reads = 5 } }")
             .withFallback(ConfigFactory.load())
             .resolve();
     FeedSettings settings = FeedSettings.of(Section.ofStore(root, "tenant2"));
