@@ -316,8 +316,7 @@ class ArchitectureTest {
           .beFreeOfCycles()
           .ignoreDependency(
               api("eventstore"), internal("eventstore", "eventstore.wrappers", "entity"))
-          .ignoreDependency(
-              api("eventstore.decider"), internal("eventstore.states", "eventstore.wrappers"))
+          .ignoreDependency(api("eventstore.decider"), internal("eventstore.wrappers"))
           .ignoreDependency(api("eventstore.protocol"), internal("entity", "attempt"))
           .ignoreDependency(
               api("eventstore.subscription"),

@@ -28,15 +28,12 @@ public sealed interface AppendAllOutcome extends HasWriteStatus {
    *
    * @param exception the exception with which {@link EventStore#appendAll} fails in this case. If
    *     it is a conflict, it names all streams that do not meet their conditions
-   * @param streams the refusal of each of these streams; all have the same type, such as {@link
+   * @param streams the failure of each of these streams; all have the same type, such as {@link
    *     AppendOutcome.Conflict}, which says what to do
-   * @deprecated Despite its name, this includes unknown outcomes, which may be stored. Use {@link
-   *     #writeStatus}, {@link #streamFailures} and {@link #failure}.
    */
-  @Deprecated
-  record Refused(EventStoreException exception, List<AppendOutcome.Refused> streams)
+  record Failed(EventStoreException exception, List<AppendOutcome.Failed> streams)
       implements AppendAllOutcome {
-    public Refused {
+    public Failed {
       requireNonNull(exception, "exception");
       streams = List.copyOf(streams);
     }
@@ -53,24 +50,23 @@ public sealed interface AppendAllOutcome extends HasWriteStatus {
    * #writeStatus may be stored}.
    */
   default Optional<EventStoreException> failure() {
-    return this instanceof Refused failed ? Optional.of(failed.exception()) : Optional.empty();
+    return this instanceof Failed failed ? Optional.of(failed.exception()) : Optional.empty();
   }
 
   /**
    * One exception per stream that made the append fail, such as each stream in conflict; empty
    * after a success. All are of the same kind.
    */
-  @SuppressWarnings("deprecation")
   default List<EventStoreException> streamFailures() {
-    return this instanceof Refused failed
-        ? failed.streams().stream().map(AppendOutcome.Refused::exception).toList()
+    return this instanceof Failed failed
+        ? failed.streams().stream().map(AppendOutcome.Failed::exception).toList()
         : List.of();
   }
 
   /** Returns the stored events, or throws the {@link #failure}. */
   default Stored orThrow() {
-    if (this instanceof Refused refused) {
-      throw refused.exception();
+    if (this instanceof Failed failed) {
+      throw failed.exception();
     }
     return (Stored) this;
   }

@@ -45,14 +45,8 @@ public sealed interface AppendOutcome extends HasWriteStatus {
     }
   }
 
-  /**
-   * The append was refused, or its outcome is unknown.
-   *
-   * @deprecated Despite its name, this includes unknown outcomes, which may be stored. Use {@link
-   *     #writeStatus} and {@link #failure}.
-   */
-  @Deprecated
-  sealed interface Refused extends AppendOutcome {
+  /** The append was refused, or its outcome is {@link Unknown}, so that it may be stored. */
+  sealed interface Failed extends AppendOutcome {
     /**
      * The exception with which {@link EventStore#append} and {@link EventStore#appendBatch} fail in
      * this case.
@@ -64,7 +58,7 @@ public sealed interface AppendOutcome extends HasWriteStatus {
    * The stream does not meet the expected version, or already has some of the event ids. Nothing
    * was written.
    */
-  record Conflict(ConcurrencyException exception) implements Refused {
+  record Conflict(ConcurrencyException exception) implements Failed {
     public Conflict {
       requireNonNull(exception, "exception");
     }
@@ -74,7 +68,7 @@ public sealed interface AppendOutcome extends HasWriteStatus {
    * The input breaks a rule, or the stream is closed ({@link StreamClosedException}). Nothing was
    * written.
    */
-  record Rejected(RejectedException exception) implements Refused {
+  record Rejected(RejectedException exception) implements Failed {
     public Rejected {
       requireNonNull(exception, "exception");
     }
@@ -84,7 +78,7 @@ public sealed interface AppendOutcome extends HasWriteStatus {
    * Too many appends are waiting in this stream, or its node is reading too much at the moment.
    * Nothing was written; retry with backoff.
    */
-  record Overloaded(OverloadedException exception) implements Refused {
+  record Overloaded(OverloadedException exception) implements Failed {
     public Overloaded {
       requireNonNull(exception, "exception");
     }
@@ -93,7 +87,7 @@ public sealed interface AppendOutcome extends HasWriteStatus {
   /**
    * The stream or its storage cannot be used at the moment. Nothing was written; try again later.
    */
-  record Unavailable(UnavailableException exception) implements Refused {
+  record Unavailable(UnavailableException exception) implements Failed {
     public Unavailable {
       requireNonNull(exception, "exception");
     }
@@ -105,7 +99,7 @@ public sealed interface AppendOutcome extends HasWriteStatus {
    * expected. A read on the same node also reveals the outcome: see {@link
    * UnknownOutcomeException}.
    */
-  record Unknown(UnknownOutcomeException exception) implements Refused {
+  record Unknown(UnknownOutcomeException exception) implements Failed {
     public Unknown {
       requireNonNull(exception, "exception");
     }
@@ -133,13 +127,13 @@ public sealed interface AppendOutcome extends HasWriteStatus {
    * #writeStatus may be stored}.
    */
   default Optional<EventStoreException> failure() {
-    return this instanceof Refused failed ? Optional.of(failed.exception()) : Optional.empty();
+    return this instanceof Failed failed ? Optional.of(failed.exception()) : Optional.empty();
   }
 
   /** Returns the stored events, or throws the {@link #failure}. */
   default Stored orThrow() {
-    if (this instanceof Refused refused) {
-      throw refused.exception();
+    if (this instanceof Failed failed) {
+      throw failed.exception();
     }
     return (Stored) this;
   }

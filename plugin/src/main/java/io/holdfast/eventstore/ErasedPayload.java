@@ -9,7 +9,7 @@ import static java.util.Objects.requireNonNull;
  *
  * <p>Wherever events are read as an application type, as in {@link TypedStreams} and deciders, an
  * erased event is left out, like a deleted one. A decider can {@linkplain
- * io.holdfast.eventstore.decider.Decider#evolveErased fold it by its type}. An event with a
+ * io.holdfast.eventstore.decider.StreamDecider#evolveErased fold it by its type}. An event with a
  * {@linkplain EventStoreBuilder#redaction redacted form} has that as its payload instead.
  *
  * @param subject the id of the subject

@@ -172,30 +172,6 @@ public interface EventStore {
     return builder(system).serializer(JsonEventSerializer.of(eventTypes)).start();
   }
 
-  /**
-   * Starts an event store that reads every payload as a {@code JsonNode}.
-   *
-   * @deprecated Use {@link #of} without types, which writes the same JSON.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  static EventStore start(ActorSystem<?> system) {
-    return builder(system).start();
-  }
-
-  /**
-   * Like {@link #of}, but with the serializer of {@link JsonEventSerializer#create(Class[])}.
-   *
-   * @deprecated Use {@link #of}, which rejects an event that would lose a value, instead of storing
-   *     it with a warning. Both write the same JSON, so you can switch one node at a time, and
-   *     switch back. See {@link JsonEventSerializer#builder()} for what to check first.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  static EventStore start(ActorSystem<?> system, Class<?>... eventTypes) {
-    return builder(system).serializer(JsonEventSerializer.of(eventTypes)).start();
-  }
-
   /** Configures an event store with your own serializer, id generator, clock or keyspace. */
   static EventStoreBuilder builder(ActorSystem<?> system) {
     return StoreBuilder.of(system);
@@ -289,23 +265,10 @@ public interface EventStore {
    * AppendAllOutcome} instead of failing. The stage fails only if something is wrong with the store
    * itself.
    */
-  @SuppressWarnings("deprecation") // Refused is the only case for a failure.
   default CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
     RejectedException rejected = new RejectedException("*", lacks("tryAppendAll"));
     return CompletableFuture.completedFuture(
-        new AppendAllOutcome.Refused(rejected, List.of(new AppendOutcome.Rejected(rejected))));
-  }
-
-  /**
-   * Reads a page like {@link #readStream}, but completes with an {@link Outcome} instead of
-   * failing. The stage fails only if something is wrong with the store itself.
-   *
-   * @deprecated Use {@code Outcome.of(store.readStream(streamId, options))}.
-   */
-  @Deprecated
-  default CompletionStage<Outcome<ReadStreamResult>> tryReadStream(
-      String streamId, ReadStreamOptions options) {
-    return Outcome.of(readStream(streamId, options));
+        new AppendAllOutcome.Failed(rejected, List.of(new AppendOutcome.Rejected(rejected))));
   }
 
   /**
@@ -497,30 +460,6 @@ public interface EventStore {
   CompletionStage<StreamInfo> deleteStream(String streamId, ExpectedVersion expectedVersion);
 
   /**
-   * Permanently deletes all events, at any version of the stream.
-   *
-   * @deprecated Use {@link #deleteStream(String, ExpectedVersion)} with the version that you have
-   *     read, so that a retry cannot delete newer events. {@link ExpectedVersion#any} keeps this
-   *     behaviour.
-   */
-  @Deprecated
-  default CompletionStage<StreamInfo> deleteStream(String streamId) {
-    return deleteStream(streamId, ExpectedVersion.any());
-  }
-
-  /**
-   * Deletes all events like {@link #deleteStream}, but completes with an {@link Outcome} instead of
-   * failing. The stage fails only if something is wrong with the store itself.
-   *
-   * @deprecated Use {@code Outcome.of(store.deleteStream(streamId, expectedVersion))}.
-   */
-  @Deprecated
-  default CompletionStage<Outcome<StreamInfo>> tryDeleteStream(
-      String streamId, ExpectedVersion expectedVersion) {
-    return Outcome.of(deleteStream(streamId, expectedVersion));
-  }
-
-  /**
    * Permanently closes the stream: every later append fails with {@link StreamClosedException}. The
    * events stay readable; they can be deleted before or after closing. A closed stream cannot be
    * opened again.
@@ -529,29 +468,6 @@ public interface EventStore {
    *     version
    */
   CompletionStage<StreamInfo> closeStream(String streamId, ExpectedVersion expectedVersion);
-
-  /**
-   * Permanently closes the stream, at any version.
-   *
-   * @deprecated Use {@link #closeStream(String, ExpectedVersion)}. {@link ExpectedVersion#any}
-   *     keeps this behaviour.
-   */
-  @Deprecated
-  default CompletionStage<StreamInfo> closeStream(String streamId) {
-    return closeStream(streamId, ExpectedVersion.any());
-  }
-
-  /**
-   * Closes the stream like {@link #closeStream}, but completes with an {@link Outcome} instead of
-   * failing. The stage fails only if something is wrong with the store itself.
-   *
-   * @deprecated Use {@code Outcome.of(store.closeStream(streamId, expectedVersion))}.
-   */
-  @Deprecated
-  default CompletionStage<Outcome<StreamInfo>> tryCloseStream(
-      String streamId, ExpectedVersion expectedVersion) {
-    return Outcome.of(closeStream(streamId, expectedVersion));
-  }
 
   /**
    * Replaces the stream's metadata. The stream does not have to exist yet. If several calls run at

@@ -27,16 +27,13 @@ public sealed interface Outcome<T> extends HasWriteStatus {
   record Done<T>(T result) implements Outcome<T> {}
 
   /**
-   * The operation was refused, or its outcome is unknown.
+   * The operation was refused, or its outcome is unknown, so that it may be stored.
    *
    * @param exception the exception with which the operation would have failed. Its class identifies
    *     the outcome and indicates what to do
-   * @deprecated Despite its name, this includes unknown outcomes, which may be stored. Use {@link
-   *     #writeStatus} and {@link #failure}.
    */
-  @Deprecated
-  record Refused<T>(EventStoreException exception) implements Outcome<T> {
-    public Refused {
+  record Failed<T>(EventStoreException exception) implements Outcome<T> {
+    public Failed {
       requireNonNull(exception, "exception");
     }
   }
@@ -52,8 +49,8 @@ public sealed interface Outcome<T> extends HasWriteStatus {
     operation.whenComplete((result, failure) -> {
       if (failure == null) {
         outcome.complete(new Done<>(result));
-      } else if (Stages.unwrap(failure) instanceof EventStoreException refusal) {
-        outcome.complete(new Refused<>(refusal));
+      } else if (Stages.unwrap(failure) instanceof EventStoreException exception) {
+        outcome.complete(new Failed<>(exception));
       } else {
         outcome.completeExceptionally(Stages.unwrap(failure));
       }
@@ -78,13 +75,13 @@ public sealed interface Outcome<T> extends HasWriteStatus {
    * #writeStatus may be stored}.
    */
   default Optional<EventStoreException> failure() {
-    return this instanceof Refused<T> failed ? Optional.of(failed.exception()) : Optional.empty();
+    return this instanceof Failed<T> failed ? Optional.of(failed.exception()) : Optional.empty();
   }
 
   /** Returns the result, or throws the {@link #failure}. */
   default T orThrow() {
-    if (this instanceof Refused<T> refused) {
-      throw refused.exception();
+    if (this instanceof Failed<T> failed) {
+      throw failed.exception();
     }
     return ((Done<T>) this).result();
   }

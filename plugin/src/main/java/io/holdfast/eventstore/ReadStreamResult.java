@@ -30,31 +30,6 @@ public record ReadStreamResult(
     requireNonNull(stream, "stream");
   }
 
-  /**
-   * A page of a stream of which only the version is known. Its first version is 0, for unknown,
-   * unless the stream never had an event. The page covers the stream up to {@code continueFrom}, or
-   * else up to its version.
-   *
-   * @deprecated Use the constructor with a {@link StreamInfo}, so that deciders notice deletions.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public ReadStreamResult(
-      List<StreamDomainEvent<?>> events, OptionalLong continueFrom, long currentVersion) {
-    this(
-        events,
-        continueFrom,
-        new StreamInfo(
-            events.isEmpty() ? "" : events.get(0).streamId(),
-            currentVersion,
-            currentVersion == 0 ? 1 : 0,
-            false,
-            StreamMetadata.none()),
-        Math.max(
-            continueFrom.orElse(currentVersion + 1) - 1,
-            events.isEmpty() ? 0 : events.get(0).version()));
-  }
-
   /** The stream's version when the read began; 0 if the stream never had an event. */
   public long currentVersion() {
     return stream.version();

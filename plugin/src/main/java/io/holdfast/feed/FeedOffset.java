@@ -5,8 +5,6 @@ import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.pekko.persistence.query.Offset;
 
 /**
@@ -87,40 +85,6 @@ public abstract class FeedOffset extends Offset {
    */
   public static FeedOffset merge(Map<FeedFilter.SliceRange, ? extends Offset> offsets) {
     return SliceOffsets.merge(offsets);
-  }
-
-  /**
-   * The time that {@link #since(Instant)} was given, in whole milliseconds.
-   *
-   * @deprecated Resolve the offset with {@code EventStore.findOffset}.
-   */
-  @Deprecated
-  public Optional<Instant> since() {
-    return this instanceof FeedPosition position ? position.time() : Optional.empty();
-  }
-
-  /**
-   * A position in a feed with a single log.
-   *
-   * @param position of the next event, from 1
-   * @deprecated Use the test kit's {@code InMemoryEventStore} instead of a feed of your own.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public static FeedOffset inSingleLog(long position) {
-    return FeedPosition.inSingleLog(position);
-  }
-
-  /**
-   * The position that {@link #inSingleLog} was given; 1 at the beginning; empty for {@link #now}
-   * and {@link #since(Instant)}.
-   *
-   * @deprecated See {@link #inSingleLog}.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public OptionalLong positionInSingleLog() {
-    return OptionalLong.empty(); // FeedPosition overrides it.
   }
 
   /**

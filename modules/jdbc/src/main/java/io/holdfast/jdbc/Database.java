@@ -57,7 +57,6 @@ import java.util.concurrent.atomic.AtomicReference;
 final class Database {
   private final Definition definition;
   private final TransactionRunner runner; // Runs the transactions with the application's code.
-  private final Transaction.Binding binding; // Lets a framework see their connection.
   private final OffsetMemory memory;
   private final ConflictQueue turns = new ConflictQueue();
   private final AnswerLimits answerLimits = new AnswerLimits(); // a timeout for each instance
@@ -67,14 +66,9 @@ final class Database {
   @GuardedBy("this")
   private Future<?> upgrade = CompletableFuture.completedFuture(null);
 
-  Database(
-      Definition definition,
-      TransactionRunner runner,
-      Transaction.Binding binding,
-      OffsetMemory memory) {
+  Database(Definition definition, TransactionRunner runner, OffsetMemory memory) {
     this.definition = definition;
     this.runner = runner;
-    this.binding = binding;
     this.memory = memory;
   }
 
@@ -409,7 +403,7 @@ final class Database {
   }
 
   private Optional<Failure> attempt(TransactionRunner through, WaitLimits limits, Work work) {
-    Transaction transaction = new Transaction(definition, binding, facts, limits, work);
+    Transaction transaction = new Transaction(definition, runner, facts, limits, work);
     Optional<Failure> failure = transaction.runWith(through);
     if (failure.isPresent() && failure.get().culprit() == Culprit.APPLICATION) {
       undoOffsetLock(transaction);

@@ -98,22 +98,10 @@ public final class JdbcReadModel {
    * @return also fails with {@link RejectedException} if the database lacks Holdfast's tables
    */
   public static CompletionStage<Void> delete(EventStore store, DataSource dataSource, String name) {
-    return delete(Destination.systemOf(store), store, dataSource, name);
-  }
-
-  /**
-   * Deletes a read model through the given actor system.
-   *
-   * @deprecated Use {@link #delete(EventStore, DataSource, String)}: the store knows its actor
-   *     system.
-   */
-  @Deprecated
-  public static CompletionStage<Void> delete(
-      ActorSystem<?> system, EventStore store, DataSource dataSource, String name) {
     requireValidName(name);
     // retire() applies the change to Cassandra and to the rows in SQL. Then it stops the
     // subscription on this node.
-    return SubscriptionRegistry.get(system, store)
+    return SubscriptionRegistry.of(store)
         .retire(name, rowsIn(dataSource), subscriptions -> subscriptions.delete(name));
   }
 
@@ -126,21 +114,9 @@ public final class JdbcReadModel {
    */
   public static CompletionStage<Void> rename(
       EventStore store, DataSource dataSource, String from, String to) {
-    return rename(Destination.systemOf(store), store, dataSource, from, to);
-  }
-
-  /**
-   * Renames a read model through the given actor system.
-   *
-   * @deprecated Use {@link #rename(EventStore, DataSource, String, String)}: the store knows its
-   *     actor system.
-   */
-  @Deprecated
-  public static CompletionStage<Void> rename(
-      ActorSystem<?> system, EventStore store, DataSource dataSource, String from, String to) {
     requireValidName(from);
     requireValidName(to);
-    return SubscriptionRegistry.get(system, store)
+    return SubscriptionRegistry.of(store)
         .retire(from, rowsIn(dataSource), subscriptions -> subscriptions.rename(from, to));
   }
 
@@ -162,66 +138,16 @@ public final class JdbcReadModel {
    *     started
    */
   public JdbcReadModel start() {
-    return start(Destination.systemOf(definition.store()));
-  }
-
-  /**
-   * Starts the read model in the given actor system.
-   *
-   * @deprecated Use {@link #start()}: the store knows its actor system.
-   */
-  @Deprecated
-  public JdbcReadModel start(ActorSystem<?> system) {
-    TransactionRunner withoutFramework = PlainTransactions::run;
-    return startWith(system, withoutFramework);
-  }
-
-  /**
-   * Starts the read model like {@link #start()}, and shares its transactions with a framework.
-   *
-   * @deprecated The framework does not learn of commits and rollbacks. Use {@link
-   *     #startWith(TransactionRunner)}.
-   */
-  @Deprecated
-  public JdbcReadModel start(ActorSystem<?> system, ConnectionBinding binding) {
-    requireNonNull(binding, "binding");
-    Transaction.Binding shareConnection =
-        (connection, work) -> binding.run(definition.dataSource(), connection, work);
-    return start(system, PlainTransactions::run, shareConnection);
+    return startWith(PlainTransactions::run);
   }
 
   /**
    * Starts the read model like {@link #start()}, and lets a framework run the transactions of the
    * handler and of rebuilds.
    */
-  public JdbcReadModel startWith(TransactionRunner runner) {
-    return startWith(Destination.systemOf(definition.store()), runner);
-  }
-
-  /**
-   * Starts the read model in the given actor system, and lets a framework run its transactions.
-   *
-   * @deprecated Use {@link #startWith(TransactionRunner)}: the store knows its actor system.
-   */
-  @Deprecated
-  public JdbcReadModel startWith(ActorSystem<?> system, TransactionRunner runner) {
+  public synchronized JdbcReadModel startWith(TransactionRunner runner) {
     requireNonNull(runner, "runner");
-    Transaction.Binding shareConnection =
-        (connection, work) -> runner.call(definition.dataSource(), connection, work);
-    return start(system, runner, shareConnection);
-  }
-
-  /**
-   * All starts end here. They differ in which of two tasks a framework takes: none, only the
-   * binding, or both. A {@link TransactionRunner} has a method for each task.
-   *
-   * @param runner its {@code run} begins and ends each transaction that may run the application's
-   *     code. {@link PlainTransactions} does that with JDBC alone
-   * @param binding wraps each call of that code, so that a framework can see the connection. A
-   *     runner's {@code call} does this; by default it only runs the code
-   */
-  private synchronized JdbcReadModel start(
-      ActorSystem<?> system, TransactionRunner runner, Transaction.Binding binding) {
+    ActorSystem<?> system = Destination.systemOf(definition.store());
     if (started != null && !started.subscription().stopped().toCompletableFuture().isDone()) {
       throw new IllegalStateException(
           "read model '%s' is started already. Start it once; the Spring Boot starter does that for a bean"
@@ -229,11 +155,11 @@ public final class JdbcReadModel {
     }
     // Tells a new database from one that has lost its offsets, where events must not apply twice.
     OffsetMemory memory = new OffsetMemory();
-    Database database = new Database(definition, runner, binding, memory);
+    Database database = new Database(definition, runner, memory);
     LedgerTransactions transactions =
         new LedgerTransactions(definition, database, memory, this::beginAgain);
     ExecutionContextExecutor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-    DurableSubscription subscription = startSubscription(system, transactions);
+    DurableSubscription subscription = startSubscription(transactions);
     started = new Started(subscription, transactions, blocking);
     // Polls the database, so that a node without instances learns of offsets and restores, too.
     memory.watch(database, system.scheduler(), blocking);
@@ -241,15 +167,12 @@ public final class JdbcReadModel {
   }
 
   /** The handler of the subscription is {@code transactions}, which calls the application's. */
-  @SuppressWarnings("deprecation") // The caller may have chosen the actor system.
-  private DurableSubscription startSubscription(
-      ActorSystem<?> system, LedgerTransactions transactions) {
+  private DurableSubscription startSubscription(LedgerTransactions transactions) {
     var builder = definition.subscription();
     if (definition.onErased().isPresent()) {
       builder.onErasedInTransaction(transactions::erase);
     }
-    return builder.startInTransactions(
-        system, definition.store(), definition.batchSize(), transactions);
+    return builder.startInTransactions(definition.store(), definition.batchSize(), transactions);
   }
 
   /**

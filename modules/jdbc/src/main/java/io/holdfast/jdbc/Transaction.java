@@ -48,11 +48,6 @@ final class Transaction implements TransactionRunner.Participant {
     void run(Transaction transaction) throws Exception;
   }
 
-  /** Lets a framework see the connection while the application's code runs. */
-  interface Binding {
-    void run(Connection connection, JdbcWork work) throws Exception;
-  }
-
   /** The party whose code has failed. */
   enum Culprit {
     /** Holdfast's statements, or the connection. */
@@ -76,7 +71,8 @@ final class Transaction implements TransactionRunner.Participant {
       boolean isCommitting) {}
 
   private final Definition definition;
-  private final Binding binding;
+  private final TransactionRunner
+      framework; // Sees the connection while the application's code runs.
   private final DatabaseFacts facts;
   private final WaitLimits limits;
   private final Work work;
@@ -105,9 +101,13 @@ final class Transaction implements TransactionRunner.Participant {
   private @Nullable Exception firstFailure;
 
   Transaction(
-      Definition definition, Binding binding, DatabaseFacts facts, WaitLimits limits, Work work) {
+      Definition definition,
+      TransactionRunner framework,
+      DatabaseFacts facts,
+      WaitLimits limits,
+      Work work) {
     this.definition = definition;
-    this.binding = binding;
+    this.framework = framework;
     this.facts = facts;
     this.limits = limits;
     this.work = work;
@@ -195,7 +195,7 @@ final class Transaction implements TransactionRunner.Participant {
             .map(sql -> new KeepAlive(requireNonNull(connection), sql, limits));
     keepAlive.ifPresent(KeepAlive::start);
     try {
-      binding.run(guarded, code);
+      framework.call(definition.dataSource(), guarded, code);
     } finally {
       keepAlive.ifPresent(KeepAlive::stop);
     }

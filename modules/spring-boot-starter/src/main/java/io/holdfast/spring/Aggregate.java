@@ -34,9 +34,9 @@ import org.springframework.stereotype.Component;
  * <p>The service has the default options. For others, such as snapshots, leave the annotation out,
  * and declare the service and a serializer as beans.
  *
- * <p>The application does not start if the bean is not a {@code Decider}, or if its class or the
- * return type of its method does not name all three type arguments. Aggregates with the same entity
- * type must have the same event type.
+ * <p>The application does not start if the bean is not a {@code StreamDecider}, or if its class or
+ * the return type of its method does not name all three type arguments. Aggregates with the same
+ * entity type must have the same event type.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

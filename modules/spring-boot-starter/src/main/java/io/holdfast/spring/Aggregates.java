@@ -4,14 +4,13 @@ package io.holdfast.spring;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.decider.CommandService;
-import io.holdfast.eventstore.decider.Decider;
-import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.Jackson3EventSerializer;
+import io.holdfast.serialization.JsonEventSerializer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -24,8 +23,6 @@ import org.springframework.core.ResolvableType;
  * collects their event types, for the default {@link #serializer}.
  */
 final class Aggregates implements BeanDefinitionRegistryPostProcessor {
-  private static final Logger LOG = LoggerFactory.getLogger(Aggregates.class);
-
   /** By entity type. */
   private final Map<String, Class<?>> eventTypes = new LinkedHashMap<>();
 
@@ -61,12 +58,15 @@ final class Aggregates implements BeanDefinitionRegistryPostProcessor {
   }
 
   /** The serializer of an application that has none. */
-  EventSerializer serializer(Defaults defaults, Stream<StoredTypes> others) {
+  EventSerializer serializer(HoldfastProperties.Json json, Stream<StoredTypes> others) {
     Class<?>[] types =
         Stream.concat(eventTypes.values().stream(), others.flatMap(other -> other.types().stream()))
             .toArray(Class<?>[]::new);
     try {
-      return defaults.serializer(types);
+      return switch (json) {
+        case JACKSON2 -> JsonEventSerializer.of(types);
+        case JACKSON3 -> Jackson3EventSerializer.of(types);
+      };
     } catch (IllegalArgumentException e) {
       throw new IllegalStateException(
           "the event types of the aggregates need a bean of type EventSerializer: "
@@ -79,25 +79,19 @@ final class Aggregates implements BeanDefinitionRegistryPostProcessor {
   private static ResolvableType[] typeArguments(
       ConfigurableListableBeanFactory beans, String name) {
     ResolvableType type = beans.getMergedBeanDefinition(name).getResolvableType();
-    ResolvableType[] arguments = type.as(Decider.class).getGenerics();
+    ResolvableType[] arguments = type.as(StreamDecider.class).getGenerics();
     if (arguments.length == 0 || Stream.of(arguments).anyMatch(one -> one.resolve() == null)) {
       throw new IllegalStateException(
-          "the @Aggregate '%s' has the type %s. It must be a Decider that names its types, such as Decider<OrderCommand, Order, OrderEvent>"
+          "the @Aggregate '%s' has the type %s. It must be a StreamDecider that names its types, such as StreamDecider<OrderCommand, Order, OrderEvent>"
               .formatted(name, type));
     }
     return arguments;
   }
 
-  // The event type is that of this decider, which need not be a StreamDecider.
-  @SuppressWarnings({"unchecked", "deprecation"})
+  @SuppressWarnings("unchecked") // The event type is that of this decider.
   private static <E> CommandService<?, ?, E> service(
       BeanFactory beans, String name, Aggregate aggregate, Class<E> eventType) {
-    Decider<?, ?, E> decider = (Decider<?, ?, E>) beans.getBean(name);
-    if (decider.statePolicy() instanceof StatePolicy.Undeclared) {
-      LOG.warn(
-          "The @Aggregate '{}' declares no state policy. Implement StreamDecider, and return StatePolicy.immutable() if its state is never changed in place. See docs/guide/modelling.md#states",
-          name);
-    }
+    StreamDecider<?, ?, E> decider = (StreamDecider<?, ?, E>) beans.getBean(name);
     return CommandService.of(
         new TypedStreams<>(beans.getBean(EventStore.class), aggregate.entityType(), eventType),
         decider);

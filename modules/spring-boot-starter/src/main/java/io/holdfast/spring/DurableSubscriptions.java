@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
@@ -28,18 +27,13 @@ public final class DurableSubscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(DurableSubscriptions.class);
   private static final long START_SECONDS = 30;
 
-  private final ActorSystem<?> system;
   private final EventStore store;
   private final ApplicationContext context;
-  private final Defaults defaults;
   private final Map<String, DurableSubscription> started = new ConcurrentHashMap<>();
 
-  DurableSubscriptions(
-      ActorSystem<?> system, EventStore store, ApplicationContext context, Defaults defaults) {
-    this.system = system;
+  DurableSubscriptions(EventStore store, ApplicationContext context) {
     this.store = store;
     this.context = context;
-    this.defaults = defaults;
   }
 
   /**
@@ -48,7 +42,6 @@ public final class DurableSubscriptions {
    * @throws IllegalStateException if two beans have one name, or if a start is refused
    * @throws IllegalArgumentException if a name or a number of instances is out of range
    */
-  @SuppressWarnings("deprecation") // A store bean may hide its actor system, or have none.
   void start() {
     Set<String> names = new HashSet<>();
     for (EventSubscription bean : context.getBeanProvider(EventSubscription.class)) {
@@ -58,7 +51,7 @@ public final class DurableSubscriptions {
               .filter(bean.filter())
               .from(bean.from())
               .instances(bean.instances())
-              .onFailure(defaults.policyOf(bean));
+              .onFailure(bean.onFailure());
       bean.handlerTimeout().ifPresent(subscription::handlerTimeout);
       bean.checkpointEvents().ifPresent(subscription::checkpointEvents);
       if (bean instanceof ErasureHandler callback) {
@@ -75,13 +68,20 @@ public final class DurableSubscriptions {
             "two beans are the subscription '%s', one of them a %s: give each a name of its own"
                 .formatted(name, bean.getClass().getName()));
       }
-      started.put(name, subscription.start(system, bean.eventSource().orElse(store), bean));
+      started.put(name, subscription.start(bean.eventSource().orElse(store), bean));
     }
     if (ClassUtils.isPresent("io.holdfast.jdbc.JdbcReadModel", context.getClassLoader())) {
-      ReadModels.start(context, system).forEach(model -> started.put(model.name(), model));
+      ReadModels.start(context).forEach(model -> started.put(model.name(), model));
     }
-    defaults.warnOfRisks();
     awaitStarted();
+  }
+
+  /** Spring waits for the result. */
+  CompletableFuture<Void> stop() {
+    return CompletableFuture.allOf(
+        started.values().stream()
+            .map(one -> one.stop().toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
   }
 
   /** Holds the web server back, so that a changed filter applies before requests append events. */

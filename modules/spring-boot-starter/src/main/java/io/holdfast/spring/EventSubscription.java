@@ -67,14 +67,9 @@ public interface EventSubscription extends FeedEventHandler {
     return 1;
   }
 
-  /**
-   * The policy for a handler that keeps failing. If you do not override it, the starter chooses
-   * {@link FailurePolicy#retryForever} with {@code holdfast.spring.safe-defaults=true}. Without
-   * that setting, it chooses {@link FailurePolicy#parkEvent}, which lets later events of a stream
-   * overtake a failed one.
-   */
+  /** The policy for a handler that keeps failing; by default {@link FailurePolicy#retryForever}. */
   default FailurePolicy onFailure() {
-    return Defaults.UNCHOSEN;
+    return FailurePolicy.retryForever();
   }
 
   /**

@@ -39,6 +39,7 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
@@ -55,7 +56,19 @@ public final class HoldfastAutoConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(HoldfastAutoConfiguration.class);
 
   private static final String SERVICE = "holdfast.subscription.service";
+  private static final String SAFE_DEFAULTS = "holdfast.spring.safe-defaults";
   private static final String DRIVER = "datastax-java-driver";
+
+  /** Spring itself ignores a property that nobody reads. */
+  HoldfastAutoConfiguration(Environment environment) {
+    Binder.get(environment)
+        .bind(SAFE_DEFAULTS, String.class)
+        .ifBound(value -> {
+          throw new IllegalStateException(
+              "%s = %s: there is no such property; remove it. The starter always rejects an event whose JSON would lose a value, and retries a failing event. If the value was not true, first follow the steps in CHANGELOG.md"
+                  .formatted(SAFE_DEFAULTS, value));
+        });
+  }
 
   /** Accepts each spelling of the value, like the binder of properties. */
   static final class OnTestCassandra implements Condition {
@@ -228,11 +241,6 @@ public final class HoldfastAutoConfiguration {
     return loader == null ? HoldfastAutoConfiguration.class.getClassLoader() : loader;
   }
 
-  @Bean
-  Defaults holdfastDefaults(HoldfastProperties properties) {
-    return new Defaults(properties);
-  }
-
   /** Defines a command service for each {@link Aggregate}, and collects their event types. */
   @Bean
   static Aggregates holdfastAggregates() {
@@ -244,7 +252,6 @@ public final class HoldfastAutoConfiguration {
   EventStore eventStore(
       ActorSystem<?> system,
       HoldfastProperties properties,
-      Defaults defaults,
       Aggregates aggregates,
       ObjectProvider<StoredTypes> storedTypes,
       ObjectProvider<EventSerializer> serializer,
@@ -264,7 +271,8 @@ public final class HoldfastAutoConfiguration {
             ? TestStores.inMemory(system)
             : EventStore.builder(system);
     builder.serializer(
-        serializer.getIfAvailable(() -> aggregates.serializer(defaults, storedTypes.stream())));
+        serializer.getIfAvailable(
+            () -> aggregates.serializer(properties.json(), storedTypes.stream())));
     idGenerator.ifAvailable(builder::idGenerator);
     clock.ifUnique(builder::clock);
     encryption.configure(builder, masterKey, subjects.getIfAvailable());
@@ -293,11 +301,14 @@ public final class HoldfastAutoConfiguration {
     }
   }
 
-  @Bean
+  /**
+   * They end with the store's actor system, but a store bean may have one that outlives the
+   * application.
+   */
+  @Bean(destroyMethod = "stop")
   @ConditionalOnMissingBean
-  DurableSubscriptions durableSubscriptions(
-      ActorSystem<?> system, EventStore store, ApplicationContext context, Defaults defaults) {
-    return new DurableSubscriptions(system, store, context, defaults);
+  DurableSubscriptions durableSubscriptions(EventStore store, ApplicationContext context) {
+    return new DurableSubscriptions(store, context);
   }
 
   /** Starts the subscriptions before the web server, and ends the actor system after it. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.spring;
 
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -15,17 +14,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param embeddedCassandraFolder For development: starts a Cassandra with the application, which
  *     keeps its data in this folder. Needs holdfast-embedded-cassandra. The stores of tests ignore
  *     it.
- * @param safeDefaults Set it to true. The starter's serializer then rejects events whose JSON would
- *     lose a value, and a subscription without a failure policy retries forever. If it is not set,
- *     the older defaults apply, with a warning. The value false keeps them without one.
  */
 @ConfigurationProperties("holdfast.spring")
 record HoldfastProperties(
     @DefaultValue("cassandra") StoreType store,
     @DefaultValue("holdfast") String systemName,
     @DefaultValue("jackson2") Json json,
-    @DefaultValue("") String embeddedCassandraFolder,
-    @Nullable Boolean safeDefaults) {
+    @DefaultValue("") String embeddedCassandraFolder) {
   /** The class path does not choose, because the choice decides which annotations count. */
   enum Json {
     JACKSON2,

@@ -51,19 +51,18 @@ public final class HoldfastWorkflowsAutoConfiguration {
     return new StoredTypes(types);
   }
 
-  /** It stops with the actor system. */
-  @Bean
+  /** It stops with the store's actor system, or with the application if that ends first. */
+  @Bean(destroyMethod = "stop")
   @Lazy(false)
   @ConditionalOnBean(ProcessManager.class)
   @ConditionalOnMissingBean
-  @SuppressWarnings("deprecation") // A store bean may hide its actor system, or have none.
   Workflows workflows(
       ActorSystem<?> system,
       EventStore store,
       List<ProcessManager<?, ?>> managers,
       ObjectProvider<InstantSource> clock,
       ConfigurableListableBeanFactory beans) {
-    Workflows.Builder workflows = Workflows.builder(system, store);
+    Workflows.Builder workflows = Workflows.builder(store);
     clock.ifUnique(workflows::clock);
     managers.forEach(workflows::run);
     // A manager stores each command that it sends, so its stored types show the services it needs.

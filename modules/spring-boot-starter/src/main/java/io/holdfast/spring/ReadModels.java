@@ -4,7 +4,6 @@ package io.holdfast.spring;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.jdbc.JdbcReadModel;
 import java.util.List;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
@@ -15,16 +14,13 @@ import org.springframework.util.ClassUtils;
 final class ReadModels {
   private ReadModels() {}
 
-  @SuppressWarnings("deprecation") // A store bean may hide its actor system, or have none.
-  static List<DurableSubscription> start(ApplicationContext context, ActorSystem<?> system) {
+  static List<DurableSubscription> start(ApplicationContext context) {
     boolean hasSpringJdbc =
         ClassUtils.isPresent(
             "org.springframework.jdbc.datasource.DataSourceUtils", context.getClassLoader());
     return context.getBeansOfType(JdbcReadModel.class).values().stream()
         .map(model ->
-            hasSpringJdbc
-                ? model.startWith(system, SpringTransactions.of(context))
-                : model.start(system))
+            hasSpringJdbc ? model.startWith(SpringTransactions.of(context)) : model.start())
         .map(JdbcReadModel::subscription)
         .toList();
   }

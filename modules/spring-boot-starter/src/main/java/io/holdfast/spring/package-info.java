@@ -3,7 +3,6 @@
  * Holdfast in a Spring Boot application. The starter makes an {@link
  * io.holdfast.eventstore.EventStore} a bean, and starts and stops its actor system with the
  * application. Settings of Holdfast, Pekko and the Cassandra driver come from Spring's environment.
- * Set {@code holdfast.spring.safe-defaults=true} there.
  *
  * <pre>{@code
  * @Bean

@@ -210,6 +210,6 @@ class AggregatesTest {
         .run(context ->
             assertThat(context)
                 .getFailure()
-                .hasMessageContainingAll("@Aggregate 'notes'", "must be a Decider"));
+                .hasMessageContainingAll("@Aggregate 'notes'", "must be a StreamDecider"));
   }
 }

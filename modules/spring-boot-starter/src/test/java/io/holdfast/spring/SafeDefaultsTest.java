@@ -10,25 +10,29 @@ import io.holdfast.eventstore.Blocking;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.RejectedException;
-import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.test.Patience;
+import io.holdfast.testkit.InMemoryEventStore;
+import io.holdfast.workflows.ProcessManager;
+import io.holdfast.workflows.WorkflowEvent;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-@ExtendWith(OutputCaptureExtension.class)
 class SafeDefaultsTest {
   private static final String SETTING = "holdfast.spring.safe-defaults";
 
@@ -63,7 +67,12 @@ class SafeDefaultsTest {
     }
   }
 
-  record WithoutPolicy() implements Decider<String, Integer, Noted> {
+  record Notes() implements StreamDecider<String, Integer, Noted> {
+    @Override
+    public StatePolicy<Integer> statePolicy() {
+      return StatePolicy.immutable();
+    }
+
     @Override
     public Integer initialState() {
       return 0;
@@ -83,8 +92,8 @@ class SafeDefaultsTest {
   static class Notebooks {
     @Bean
     @Aggregate(entityType = "Notebook")
-    Decider<String, Integer, Noted> notes() {
-      return new WithoutPolicy();
+    StreamDecider<String, Integer, Noted> notes() {
+      return new Notes();
     }
   }
 
@@ -109,39 +118,57 @@ class SafeDefaultsTest {
     return Patience.get(subscription.parked());
   }
 
-  private static void hasTheOlderDefaults(ApplicationContext context) throws Exception {
-    append(context, 1L);
-    assertThat(parked(context, "unchosen")).hasSize(1);
+  @Test
+  void rejectsALossAndRetriesUnlessABeanHasAPolicy() {
+    application.run(context -> {
+      assertThatThrownBy(() -> append(context, 1L)).isInstanceOf(RejectedException.class);
+      append(context, "milk");
+      assertThat(parked(context, "unchosen")).isEmpty();
+      assertThat(parked(context, "parking")).hasSize(1);
+    });
   }
 
-  @Test
-  void oneLineNamesTheSettingAndWhatIsAtRisk(CapturedOutput output) {
-    application.run(SafeDefaultsTest::hasTheOlderDefaults);
-    assertThat(output.getAll().lines().filter(line -> line.contains(SETTING)))
-        .singleElement()
-        .asString()
-        .contains(SETTING + "=true", "serializer", "'unchosen'")
-        .doesNotContain("'parking'");
-    assertThat(output.getAll()).containsOnlyOnce("'notes' declares no state policy");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {SETTING + "=true", SETTING + "=false", "holdfast.spring.safeDefaults=true"})
+  void refusesThePropertyThatChoseTheDefaults(String property) {
+    assertRefused(application.withPropertyValues(property));
   }
 
-  @Test
-  void theOlderDefaultsCanBeChosen(CapturedOutput output) {
-    application.withPropertyValues(SETTING + "=false").run(SafeDefaultsTest::hasTheOlderDefaults);
-    assertThat(output.getAll()).doesNotContain(SETTING);
+  @ParameterizedTest
+  @ValueSource(strings = {"HOLDFAST_SPRING_SAFEDEFAULTS", "HOLDFAST_SPRING_SAFE_DEFAULTS"})
+  void refusesItsEnvironmentVariable(String name) {
+    var variables =
+        new SystemEnvironmentPropertySource("test-systemEnvironment", Map.of(name, "false"));
+    assertRefused(
+        application.withInitializer(
+            context -> context.getEnvironment().getPropertySources().addFirst(variables)));
   }
 
+  private static void assertRefused(ApplicationContextRunner application) {
+    application.run(context ->
+        assertThat(context).getFailure().rootCause().hasMessageContainingAll(SETTING, "remove it"));
+  }
+
+  /**
+   * A second start is refused while the subscriptions or the manager of the first one still run.
+   */
   @Test
-  void theSettingRejectsLossAndRetriesUnlessABeanHasAPolicy(CapturedOutput output) {
-    application
-        .withPropertyValues(SETTING + "=true")
-        .run(context -> {
-          assertThatThrownBy(() -> append(context, 1L)).isInstanceOf(RejectedException.class);
-          append(context, "milk");
-          assertThat(parked(context, "unchosen")).isEmpty();
-          assertThat(parked(context, "parking")).hasSize(1);
-        });
-    assertThat(output.getAll()).doesNotContain(SETTING);
+  void stopsAllWorkOnAStoreThatOutlivesTheApplication() {
+    EventStore store = InMemoryEventStore.of(Noted.class, WorkflowEvent.class);
+    var reading =
+        ProcessManager.named("Reading").on("Notebook", Noted.class, (step, noted) -> step);
+    for (int run = 1; run <= 2; run++) {
+      int parkedSoFar = run;
+      application
+          .withConfiguration(AutoConfigurations.of(HoldfastWorkflowsAutoConfiguration.class))
+          .withBean(EventStore.class, () -> store)
+          .withBean(ProcessManager.class, () -> reading)
+          .run(context -> {
+            append(context, "milk");
+            assertThat(parked(context, "parking")).hasSize(parkedSoFar);
+          });
+    }
   }
 
   @Test

@@ -6,7 +6,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.serialization.JsonEventSerializer;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -56,18 +55,6 @@ public final class CassandraExtension
    */
   public EventStore startEventStore(Class<?>... eventTypes) {
     return CassandraEventStore.start(this, system -> EventStore.of(system, eventTypes));
-  }
-
-  /**
-   * Like {@link #startEventStore}, but with the serializer of {@link
-   * JsonEventSerializer#create(Class[])}.
-   *
-   * @deprecated Use {@link #startEventStore}, which rejects an event that would lose a value, as
-   *     {@link EventStore#of} does.
-   */
-  @Deprecated
-  public EventStore newEventStore(Class<?>... eventTypes) {
-    return CassandraEventStore.start(this, system -> EventStore.start(system, eventTypes));
   }
 
   /** The address where the node listens for CQL. */

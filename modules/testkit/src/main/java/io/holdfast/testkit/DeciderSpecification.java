@@ -6,12 +6,10 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.decider.CommandRefusedException;
-import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.DecisionModel;
 import io.holdfast.eventstore.decider.ModelDecider;
 import io.holdfast.eventstore.decider.StatePolicy;
-import io.holdfast.internal.eventstore.states.HeldState;
-import io.holdfast.internal.eventstore.states.Imprint;
+import io.holdfast.eventstore.decider.StreamDecider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,8 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests a {@link Decider} or a {@link ModelDecider} with examples and without a store. Each example
- * consists of the given events and a command, followed by the expected events, exception or state.
+ * Tests a {@link StreamDecider} or a {@link ModelDecider} with examples and without a store. Each
+ * example consists of the given events and a command, followed by the expected events, exception or
+ * state.
  *
  * <pre>{@code
  * DeciderSpecification.of(new Account())
@@ -63,10 +62,10 @@ public final class DeciderSpecification<C, S, E> {
   }
 
   /** A specification of this decider, beginning with a stream without events. */
-  public static <C, S, E> DeciderSpecification<C, S, E> of(Decider<C, S, E> decider) {
+  public static <C, S, E> DeciderSpecification<C, S, E> of(StreamDecider<C, S, E> decider) {
     requireNonNull(decider, "decider");
     return new DeciderSpecification<>(
-        (example, command) -> example.stateOf(decider, command, example.initialState(decider)),
+        (example, command) -> example.stateOf(decider, command, decider.initialState()),
         decider.getClass(),
         List.of());
   }
@@ -115,25 +114,22 @@ public final class DeciderSpecification<C, S, E> {
     return new Then<>(this, command, () -> after, events, /* refusal= */ null);
   }
 
-  /** Holds the state under the decider's policy, as a command service does. */
-  private HeldState<S> initialState(Decider<C, S, E> decider) {
-    // Without a policy, the application's objects are copied by reflection. They are recognized by
-    // the packages of the decider and of an event, so the decider can stand in for a missing event.
-    Class<?> eventType = given.isEmpty() ? decider.getClass() : given.get(0).getClass();
-    return HeldState.of(
-        decider.initialState(),
-        decider.statePolicy(),
-        decider::initialState,
-        decider.getClass(),
-        eventType);
-  }
-
-  private State<S, E> stateOf(Decider<C, S, E> decider, C command, HeldState<S> held) {
+  private State<S, E> stateOf(StreamDecider<C, S, E> decider, C command, S held) {
     return new State<>() {
       @Override
       public State<S, E> after(List<E> events) {
-        // afterNew folds events without changing them.
-        return stateOf(decider, command, held.afterNew(events, this::evolve));
+        S next = copy(held);
+        for (E event : events) {
+          next = copy(evolve(next, event)); // The state may hold a part of the event.
+        }
+        return stateOf(decider, command, next);
+      }
+
+      /** Holds the state under the decider's policy, as a command service does. */
+      private S copy(S state) {
+        return decider.statePolicy() instanceof StatePolicy.Copied<S> copied
+            ? copied.copier().apply(state)
+            : state;
       }
 
       private S evolve(S state, E event) {
@@ -142,9 +138,8 @@ public final class DeciderSpecification<C, S, E> {
 
       @Override
       public List<E> decide() {
-        // show lends the state for one call, so that the decider's changes to it do not last.
-        return held.show(
-            state -> underPolicy("decide", command, state, () -> decider.decide(command, state)));
+        S state = copy(held);
+        return underPolicy("decide", command, state, () -> decider.decide(command, state));
       }
 
       private <R> R underPolicy(String function, Object input, S state, Supplier<R> call) {
@@ -155,7 +150,7 @@ public final class DeciderSpecification<C, S, E> {
 
       @Override
       public S value() {
-        return held.state();
+        return held;
       }
     };
   }
@@ -211,7 +206,7 @@ public final class DeciderSpecification<C, S, E> {
 
   /** The result of a function. It must not change an immutable state, even if it throws. */
   private <R> R withoutMutation(String function, Object input, S state, Supplier<R> call) {
-    Imprint before = Imprint.of(state, deciderClass); // Records all its contents.
+    Imprint before = new Imprint(state, deciderClass);
     R result;
     try {
       result = call.get();

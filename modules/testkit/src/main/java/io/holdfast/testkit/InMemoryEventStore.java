@@ -39,29 +39,6 @@ public final class InMemoryEventStore {
   }
 
   /**
-   * An empty store that reads every payload as a {@code JsonNode}.
-   *
-   * @deprecated Use {@link #of} without types.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public static EventStore create() {
-    return builder().start();
-  }
-
-  /**
-   * An empty store with the serializer of {@link JsonEventSerializer#create(Class[])}.
-   *
-   * @deprecated Use {@link #of}, which rejects an event that would lose a value, as {@link
-   *     EventStore#of} does.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public static EventStore create(Class<?>... eventTypes) {
-    return builder().serializer(JsonEventSerializer.of(eventTypes)).start();
-  }
-
-  /**
    * Configures a store with your own serializer, id generator or clock. It is empty each time it is
    * started. Its limits are those of {@code holdfast.event-store} in the application's
    * configuration.
@@ -92,17 +69,5 @@ public final class InMemoryEventStore {
   private static EventStoreBuilder builder(Config config, Supplier<ActorSystem<?>> system) {
     EventStoreSettings settings = EventStoreSettings.of(config);
     return StoreBuilder.over(settings, clock -> new InMemoryStreams(settings, clock, system));
-  }
-
-  /**
-   * Configures a store with your own limits.
-   *
-   * @deprecated Use {@link #builder(Config)}.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public static EventStoreBuilder builder(
-      io.holdfast.eventstore.entity.StreamEntitySettings settings) {
-    return builder(settings.config());
   }
 }

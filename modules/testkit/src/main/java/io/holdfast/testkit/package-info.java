@@ -3,9 +3,10 @@
  * Tools for testing event-sourced code.
  *
  * <p>{@link io.holdfast.testkit.DeciderSpecification} tests the decisions of a {@link
- * io.holdfast.eventstore.decider.Decider} without a store. {@link io.holdfast.testkit.StreamAssert}
- * checks the events of a stream. {@link io.holdfast.testkit.TestClock} and {@link
- * io.holdfast.testkit.CountingIds} make times and ids predictable.
+ * io.holdfast.eventstore.decider.StreamDecider} without a store. {@link
+ * io.holdfast.testkit.StreamAssert} checks the events of a stream. {@link
+ * io.holdfast.testkit.TestClock} and {@link io.holdfast.testkit.CountingIds} make times and ids
+ * predictable.
  *
  * <p>{@link io.holdfast.testkit.CassandraExtension} provides a real Cassandra for JUnit 5 tests,
  * shared by all tests of a JVM. It runs in a container if Docker is available, otherwise embedded.

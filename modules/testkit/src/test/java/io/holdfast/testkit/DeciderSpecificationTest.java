@@ -4,11 +4,18 @@ package io.holdfast.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StreamDecider;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -208,6 +215,30 @@ class DeciderSpecificationTest {
               return count;
             });
     assertThat(message(() -> counts.when("a"))).contains("evolve changed");
+  }
+
+  private static <T> void assertNoticed(Supplier<T> part, Consumer<T> change) {
+    Supplier<Map<String, Optional<T>>> nested = () -> Map.of("part", Optional.of(part.get()));
+    evolving(StatePolicy.immutable(), nested, (state, event) -> state).when("a").thenEvents("a");
+    var changing =
+        evolving(
+            StatePolicy.immutable(),
+            nested,
+            (state, event) -> {
+              state.values().forEach(one -> one.ifPresent(change));
+              return state;
+            });
+    assertThat(message(() -> changing.when("a"))).contains("evolve changed");
+  }
+
+  @Test
+  void noticesAChangeInsideTheContainersOfTheJdk() {
+    assertNoticed(() -> new HashMap<>(Map.of("a", 1_000L)), map -> map.put("a", 2_000L));
+    assertNoticed(() -> new long[] {1_000}, array -> array[0]++);
+    assertNoticed(AtomicLong::new, AtomicLong::incrementAndGet);
+    assertNoticed(StringBuilder::new, text -> text.append('a'));
+    assertNoticed(BitSet::new, bits -> bits.set(1));
+    assertNoticed(JsonNodeFactory.instance::objectNode, tree -> tree.put("a", 1));
   }
 
   @Test

@@ -70,16 +70,6 @@ public final class Workflows {
     return new Builder(Destination.systemOf(store), store);
   }
 
-  /**
-   * Configures workflows that run in the given actor system.
-   *
-   * @deprecated Use {@link #builder(EventStore)}: the store knows its actor system.
-   */
-  @Deprecated
-  public static Builder builder(ActorSystem<?> system, EventStore store) {
-    return new Builder(requireNonNull(system, "system"), requireNonNull(store, "store"));
-  }
-
   /** Configures {@link Workflows}. Not thread-safe. */
   public static final class Builder {
     private final ActorSystem<?> system;

@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Commands to one stream do not compete. While an append is in flight, up to 10,000 further
  * commands wait, each for at most the timeout of an append. They are then decided in order, each
- * against the state left by the earlier ones, and share the next append. Commands to a mutable
- * state without a {@link StatePolicy}, or to a stream that limits its events, each get their own
- * append. Services on different nodes take turns.
+ * against the state left by the earlier ones, and share the next append. Commands to a stream that
+ * limits its events each get their own append. Services on different nodes take turns.
  *
  * <p>Commands through a wrapper of the store each get their own append, unless it {@linkplain
  * io.holdfast.eventstore.ForwardingEventStore#allowsSharedAppends allows shared ones}. They wait
@@ -114,35 +113,9 @@ public final class CommandService<C, S, E> {
     return of(store, decider, eventType, UnaryOperator.identity());
   }
 
-  /**
-   * A service for a decider that may have no {@link StatePolicy}.
-   *
-   * @deprecated Let the decider implement {@link StreamDecider}, which requires a policy, and use
-   *     {@link #of(TypedStreams, StreamDecider)}. A policy is not stored, so events and snapshots
-   *     stay valid.
-   */
-  @Deprecated
-  public static <C, S, E> CommandService<C, S, E> of(
-      TypedStreams<E> streams, Decider<C, S, E> decider) {
-    return of(streams.store(), decider, streams.eventType(), streams::streamId);
-  }
-
-  /**
-   * A service for a decider that may have no {@link StatePolicy}.
-   *
-   * @deprecated Let the decider implement {@link StreamDecider}, which requires a policy, and use
-   *     {@link #of(EventStore, StreamDecider, Class)}. A policy is not stored, so events and
-   *     snapshots stay valid.
-   */
-  @Deprecated
-  public static <C, S, E> CommandService<C, S, E> of(
-      EventStore store, Decider<C, S, E> decider, Class<E> eventType) {
-    return of(store, decider, eventType, UnaryOperator.identity());
-  }
-
   private static <C, S, E> CommandService<C, S, E> of(
       EventStore store,
-      Decider<C, S, E> decider,
+      StreamDecider<C, S, E> decider,
       Class<E> eventType,
       UnaryOperator<String> streamIds) {
     WholeStream<C, S, E> wholeStream =
@@ -330,7 +303,7 @@ public final class CommandService<C, S, E> {
       return wholeStream;
     }
     throw new IllegalStateException(
-        "the states of a ModelDecider depend on the command, and cannot be used for another one; use a Decider");
+        "the states of a ModelDecider depend on the command, and cannot be used for another one; use a StreamDecider");
   }
 
   /**
@@ -476,7 +449,7 @@ public final class CommandService<C, S, E> {
               tag,
               metadata,
               reply);
-      if (decider instanceof WholeStream<?, ?, ?>) { // The adapter of a plain Decider.
+      if (decider instanceof WholeStream<?, ?, ?>) {
         queue.submit(id, pending);
       } else {
         Handling.alone(pending);

@@ -136,28 +136,6 @@ public final class Commands {
     return start(Command.Reply.asValue(this::committed, requireNonNull(quotable, "quotable")));
   }
 
-  /**
-   * Like {@link #commit}, but the result has the list of the streams' states, in the order of the
-   * commands.
-   *
-   * @deprecated Use {@link #commit}, whose result is typed. It stores the same events, and each
-   *     method recognizes the other's {@linkplain #withId ids}.
-   */
-  @Deprecated
-  public CompletionStage<DecidedAll<List<Object>>> handle() {
-    return start(Command.Reply.throwing(DecidedAll::new));
-  }
-
-  /**
-   * Like {@link #handle}, but a refusal is a value, as in {@link CommandService#tryHandle}.
-   *
-   * @deprecated Use {@link #tryCommit}, whose result is typed. It stores the same events.
-   */
-  @Deprecated
-  public CompletionStage<CommandResult<DecidedAll<List<Object>>>> tryHandle() {
-    return start(Command.Reply.asValue(DecidedAll::new));
-  }
-
   private <R> CompletionStage<R> start(Command.Reply<List<Object>, R> reply) {
     return streams.start(streams::combine, commandId, metadata, busyStream, reply);
   }

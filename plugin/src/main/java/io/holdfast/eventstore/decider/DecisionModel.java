@@ -9,15 +9,12 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.internal.eventstore.ModelTypes;
 import io.holdfast.internal.eventstore.QueryTypes;
-import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -34,7 +31,7 @@ import java.util.function.UnaryOperator;
  *         StatePolicy.immutable());
  * }</pre>
  *
- * @param <S> the type of the state. It should be immutable, like that of a {@link Decider}
+ * @param <S> the type of the state. It should be immutable, like that of a {@link StreamDecider}
  */
 public abstract class DecisionModel<S> {
   private DecisionModel() {}
@@ -59,7 +56,9 @@ public abstract class DecisionModel<S> {
     return of(query, payloadType, initialState, evolve, policy, (state, type) -> state);
   }
 
-  /** The same with a function like {@link Decider#evolveErased}, for erased events that match. */
+  /**
+   * The same with a function like {@link StreamDecider#evolveErased}, for erased events that match.
+   */
   public static <S, P> DecisionModel<S> of(
       EventQuery query,
       Class<P> payloadType,
@@ -73,22 +72,7 @@ public abstract class DecisionModel<S> {
     requireNonNull(initialState, "initialState");
     requireNonNull(evolve, "evolve");
     requireNonNull(policy, "policy");
-    Class<?> decider = evolve.getClass(); // Tells reflection which classes are the application's.
-    var held = HeldState.of(initialState, policy, () -> initialState, decider, payloadType);
-    return holding(query, payloadType, held, evolve, evolveErased);
-  }
-
-  /**
-   * A model whose state is {@linkplain StatePolicy#undeclared inspected by reflection}.
-   *
-   * @deprecated Use {@link #of(EventQuery, Class, Object, BiFunction, StatePolicy)}. Stored events
-   *     are not affected.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public static <S, P> DecisionModel<S> of(
-      EventQuery query, Class<P> payloadType, S initialState, BiFunction<S, P, S> evolve) {
-    return of(query, payloadType, initialState, evolve, StatePolicy.undeclared());
+    return holding(query, payloadType, HeldState.of(initialState, policy), evolve, evolveErased);
   }
 
   static <S, P> DecisionModel<S> holding(
@@ -128,19 +112,10 @@ public abstract class DecisionModel<S> {
   /** Passes on the query and the payload type of each single model. */
   abstract void forEachQuery(BiConsumer<EventQuery, Class<?>> action);
 
-  /** Shows the state to a function. Its changes to the state do not last. */
-  abstract <V> V show(Function<S, V> function);
-
   /** The refusal of all commands, if the state lacks an erased event that it needs. */
   abstract Optional<CommandRefusedException> refusal();
 
-  /** Whether the states of all single models pass a test. A {@link HeldState} guards each. */
-  abstract boolean all(Predicate<HeldState<?>> test);
-
-  /**
-   * The model after several events. They may change a state of this model in place, unless its
-   * policy makes it immutable or copies it.
-   */
+  /** The model after several events. */
   abstract DecisionModel<S> afterAll(List<StreamDomainEvent<?>> events);
 
   /** The model after events that are not stored yet, and that all match. */
@@ -203,25 +178,13 @@ public abstract class DecisionModel<S> {
     }
 
     @Override
-    <V> V show(Function<S, V> function) {
-      return state.show(function);
-    }
-
-    @Override
-    boolean all(Predicate<HeldState<?>> test) {
-      return test.test(state);
-    }
-
-    @Override
     public DecisionModel<S> after(StreamDomainEvent<?> event) {
       // There is no store to name the query's classes, but the event shows the name of its own.
       EventQuery named = QueryTypes.named(query, Map.of(event.type(), event.payload().getClass()));
       if (named.items().stream().noneMatch(item -> selects(item, event))) {
         return this;
       }
-      Single<S, P> next = afterMatches(named, List.of(event));
-      // The caller may keep the result, so later events must not change its state in place.
-      return next.with(next.state.asConstant());
+      return afterMatches(named, List.of(event));
     }
 
     /** A class that is left without a name is not the event's, so it matches nothing. */
@@ -246,7 +209,8 @@ public abstract class DecisionModel<S> {
       if (steps.isEmpty()) {
         return this;
       }
-      // The steps run only now, under the state's guard. A refused one adds to the refusals.
+      // The steps run only now, on a copy if the policy asks for one. A refused one adds to the
+      // refusals.
       HeldState<S> next = state.after(steps, (before, step) -> step.apply(before));
       Optional<CommandRefusedException> firstRefusal = refusals.stream().findFirst();
       return new Single<>(query, payloadType, next, evolve, evolveErased, firstRefusal);
@@ -321,16 +285,6 @@ public abstract class DecisionModel<S> {
     @Override
     public DecisionModel<R> after(StreamDomainEvent<?> event) {
       return new Joined<>(one.after(event), other.after(event), join);
-    }
-
-    @Override
-    <V> V show(Function<R, V> function) {
-      return one.show(first -> other.show(second -> function.apply(join.apply(first, second))));
-    }
-
-    @Override
-    boolean all(Predicate<HeldState<?>> test) {
-      return one.all(test) && other.all(test);
     }
 
     @Override

@@ -21,7 +21,6 @@ import io.holdfast.internal.eventstore.HeldSubjects;
 import io.holdfast.internal.eventstore.ModelTypes;
 import io.holdfast.internal.eventstore.SnapshotSubjects;
 import io.holdfast.internal.eventstore.StreamPages;
-import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,15 +39,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@link #recall} takes a cached state, or {@link #read} folds a snapshot and stored events;
- *   <li>for each command, {@link #show} lets it decide, and {@link #decided} adds its events;
- *   <li>{@link #append} keeps these events. After a conflict, the next read drops them instead;
- *   <li>{@link #release} caches a mutable state, which only one command may have at a time. An
- *       immutable or copied state is shareable, and is cached as soon as it is folded.
+ *   <li>each command decides on the {@link #state}, and {@link #decided} adds its events;
+ *   <li>{@link #append} keeps these events. After a conflict, the next read drops them instead.
  * </ol>
  *
  * <p>A model holds the application's state, and applies events to it. The state is expiring if its
  * stream has a {@code maxCount} or {@code maxAge}, and then serves one append. Any other is
- * reusable once it is read.
+ * reusable once it is read, and is cached as soon as it is folded.
  */
 final class Folding<S, E> {
   static final int PAGE_EVENTS = 1_000;
@@ -59,7 +55,7 @@ final class Folding<S, E> {
   private final CommandService<?, S, E> service;
   private final EventStore store;
   private final String streamId;
-  private final Supplier<DecisionModel<S>> initial;
+  private final DecisionModel<S> initial;
   private EventQuery query;
   private FoldedState<S> folded;
   private FoldedState<S> beforeRead; // for hasChanged()
@@ -69,10 +65,6 @@ final class Folding<S, E> {
 
   private long era;
   private boolean hasSoughtSnapshot;
-  private boolean isInitial = true; // The state has not seen any event.
-
-  /** Whether {@link #release} must cache a mutable state. False while a read is changing it. */
-  private volatile boolean cachesOnRelease;
 
   /** Only for a {@link WholeStream} decider, which folds its events before their append. */
   private @Nullable DecisionModel<S> afterDecisions;
@@ -87,13 +79,13 @@ final class Folding<S, E> {
       CommandService<?, S, E> service,
       EventStore store,
       String streamId,
-      Supplier<DecisionModel<S>> initial) {
+      DecisionModel<S> initial) {
     this.service = service;
     this.store = store;
     this.streamId = streamId;
     this.destination = new Destination(store, streamId);
-    this.initial = () -> initial.get().in(store, streamId);
-    this.folded = FoldedState.unread(this.initial.get());
+    this.initial = initial.in(store, streamId);
+    this.folded = FoldedState.unread(this.initial);
     this.query = folded.model().query();
     this.beforeRead = folded;
   }
@@ -109,14 +101,14 @@ final class Folding<S, E> {
         : () -> folded.model().state(); // the later model, which gets them with the append
   }
 
-  /** Shows the state to a decision. Its changes to the state do not last. */
-  <R> R show(Function<S, R> decision) {
+  /** The state for a decision, whose changes to it do not last. */
+  S state() {
     Optional<CommandRefusedException> refusal = model().refusal(); // because of an erased event
     boolean isOnlyLoaded = service.decider instanceof CommandService.Loading<?, ?>;
     if (refusal.isPresent() && !isOnlyLoaded) {
       throw refusal.get();
     }
-    return model().show(decision);
+    return model().state();
   }
 
   private ModelDecider<?, ?, ?> ownDecider() {
@@ -132,7 +124,7 @@ final class Folding<S, E> {
       WholeStream<?, S, E> whole = (WholeStream<?, S, E>) decider;
       return whole.modelFrom(whole.decider().stateAfterDeletion(firstVersion));
     }
-    return isInitial ? folded.model() : initial.get(); // Events may change a used one in place.
+    return initial;
   }
 
   long version() {
@@ -185,7 +177,6 @@ final class Folding<S, E> {
   boolean recall() {
     Optional<FoldedState<S>> cached = service.states.get(streamId, era);
     cached.ifPresent(this::adoptIfNewer);
-    cachesOnRelease = cached.isPresent() && !folded.model().all(HeldState::isShareable);
     return cached.isPresent() && confirmSubjects();
   }
 
@@ -204,7 +195,6 @@ final class Folding<S, E> {
   private void adoptIfNewer(FoldedState<S> known) {
     if (known.isNewerThan(folded)) {
       folded = known;
-      isInitial = false;
       eventsWhenCached = known.events();
     }
   }
@@ -225,7 +215,7 @@ final class Folding<S, E> {
         .thenCompose(ids -> {
           if (ids.from() < folded.commandIds().from()) { // Ids before a snapshot were read.
             folded = folded.with(ids);
-            cacheNowOrOnRelease();
+            snapshotAndCache();
           }
           return Stages.all(
               tags, tag -> calls.find(ids, tag).thenAccept(found -> earlierCalls.put(tag, found)));
@@ -240,14 +230,8 @@ final class Folding<S, E> {
   CompletionStage<Void> read() {
     dropDecisions();
     beforeRead = folded;
-    cachesOnRelease = false;
-    // Start again if events may have expired, or if takeBack fails to undo the dropped decisions.
-    if (folded.isExpiring() || !folded.model().all(HeldState::takeBack)) {
-      folded = FoldedState.unread(initial.get());
-      isInitial = true;
-      if (!beforeRead.isExpiring()) { // So takeBack has failed, and the snapshot can help again.
-        hasSoughtSnapshot = false;
-      }
+    if (folded.isExpiring()) { // Events may have expired, so start again.
+      folded = FoldedState.unread(initial);
     }
     return folded.held().confirmed(destination).thenCompose(this::readOn);
   }
@@ -257,8 +241,7 @@ final class Folding<S, E> {
       folded = folded.with(unerased.get());
     } else {
       service.states.remove(streamId);
-      folded = FoldedState.unread(initial.get());
-      isInitial = true;
+      folded = FoldedState.unread(initial);
       hasSoughtSnapshot = false;
     }
     return folded.isReusable() ? readPage() : seekSnapshotAndRead();
@@ -297,7 +280,6 @@ final class Folding<S, E> {
         return seekSnapshotAndRead();
       }
     }
-    isInitial = false;
     try {
       // The stream's last events may be deleted or expired, or may not match.
       folded = holding(read.events()).after(read.events(), read.readTo());
@@ -307,46 +289,25 @@ final class Folding<S, E> {
     if (read.continueFrom().isPresent()) {
       return seekSnapshotAndRead(); // A cached state may be far behind the latest snapshot.
     }
-    cacheNowOrOnRelease();
+    snapshotAndCache();
     return CompletableFuture.completedFuture(null);
   }
 
   private void beginBeforeFirstEvent(StreamInfo stream) {
     service.states.remove(streamId);
     folded = asSuccessor(FoldedState.begin(modelBefore(stream.firstVersion()), stream));
-    isInitial = true;
     eventsWhenCached = 0;
   }
 
-  private void cacheNowOrOnRelease() {
+  private void snapshotAndCache() {
     if (!folded.isReusable()) {
       return;
     }
-    cachesOnRelease = !folded.model().all(HeldState::isShareable);
-    if (!cachesOnRelease) {
-      snapshotAndCache();
+    if (service.snapshots != null) {
+      service.snapshots.save(service.store, streamId, folded, eventsWhenCached);
     }
-  }
-
-  /** Leaves a state that commands cannot share to the next command. */
-  void release() {
-    if (cachesOnRelease) {
-      cachesOnRelease = false;
-      if (folded.model().all(HeldState::takeBack)) {
-        snapshotAndCache();
-      }
-    }
-  }
-
-  private void snapshotAndCache() {
-    boolean isBeingSaved =
-        service.snapshots != null
-            && service.snapshots.save(service.store, streamId, folded, eventsWhenCached);
     eventsWhenCached = folded.events();
-    // A state that cannot be copied must not change while its snapshot is being written.
-    if (!isBeingSaved || folded.model().all(HeldState::isCopyable)) {
-      service.states.add(streamId, folded, era);
-    }
+    service.states.add(streamId, folded, era);
   }
 
   /** Whether the last read has found that the state before it was outdated. */
@@ -398,9 +359,7 @@ final class Folding<S, E> {
     return batch;
   }
 
-  /**
-   * Returns an action that drops the events that are decided after this call. See {@link #goesOn}.
-   */
+  /** Returns an action that drops the events that are decided after this call. */
   Runnable savepoint() {
     DecisionModel<S> model = afterDecisions;
     int events = decidedEvents;
@@ -416,16 +375,14 @@ final class Folding<S, E> {
   }
 
   /**
-   * Whether a further command may be decided before the append. A mutable state could not undo just
-   * one command's events, and in an expiring one, each event may push another out of the stream.
+   * Whether a further command may be decided before the append. In an expiring state, each event
+   * may push another out of the stream.
    */
   boolean goesOn() {
-    return !folded.isExpiring()
-        && folded.model().all(HeldState::isShareable)
-        && model().all(HeldState::isShareable);
+    return !folded.isExpiring();
   }
 
-  /** Forgets the decided events. A mutable state takes them back in a read, or at the release. */
+  /** Forgets the decided events. */
   void dropDecisions() {
     afterDecisions = null;
     decidedEvents = 0;
@@ -444,7 +401,7 @@ final class Folding<S, E> {
             : folded.evolvedTo(afterDecisions, events, appended.currentVersion());
     appendedEvents = appended.events().size();
     service.states.recordLogged(streamId, appended.currentVersion());
-    cacheNowOrOnRelease();
+    snapshotAndCache();
   }
 
   private FoldedState<S> holding(List<StreamDomainEvent<?>> events) {

@@ -138,8 +138,8 @@ final class Group {
   }
 
   /**
-   * A mutable state allows only one command, because it cannot undo just one of several. So does a
-   * stream whose events expire, because each new event may push another out of the state.
+   * A stream whose events expire allows only one command, because each new event may push another
+   * out of the state.
    */
   private boolean canDecide(Member<?> next) {
     return steps.isEmpty()

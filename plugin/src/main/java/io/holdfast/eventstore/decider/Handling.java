@@ -314,11 +314,7 @@ final class Handling {
   private void end(Group.End end) {
     if (phase != Phase.ENDED) {
       phase = Phase.ENDED;
-      try {
-        streams.forEach(Folding::release); // returns mutable states to the cache
-      } finally {
-        ended.accept(end);
-      }
+      ended.accept(end);
     }
   }
 }

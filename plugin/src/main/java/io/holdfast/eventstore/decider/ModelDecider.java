@@ -9,7 +9,7 @@ import java.util.Set;
  * many entities, such as all courses and students of a school. Two commands conflict only if one of
  * them appends an event on which the other depends.
  *
- * <p>All functions are pure, and the same rules hold as for a {@link Decider}.
+ * <p>All functions are pure, and the same rules hold as for a {@link StreamDecider}.
  *
  * @param <C> the type of the commands
  * @param <S> the type of the state, which holds only the data that decisions need; immutable
@@ -22,7 +22,7 @@ public interface ModelDecider<C, S, E> {
   /**
    * The events that result from a command, in order; empty if nothing happens.
    *
-   * @throws CommandRefusedException to refuse the command, as in {@link Decider#decide}
+   * @throws CommandRefusedException to refuse the command, as in {@link StreamDecider#decide}
    */
   List<E> decide(C command, S state);
 

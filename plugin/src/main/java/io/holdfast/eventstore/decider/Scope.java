@@ -19,14 +19,10 @@ import java.util.function.Supplier;
  * @param capture records the present point, and returns a supplier of the state there, for use
  *     after the append. If commands 1 and 2 share an append, {@link Group} captures between their
  *     decisions. So the result of 1 has the state with the events of 1, but without those of 2
- * @param shown runs a decision on the present state, and returns its new events by stream id
+ * @param present supplies the state for a decision, whose changes to it do not last
  */
-record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> capture, Shown<S> shown) {
-  /** Lends the state for one call, so that a decision's changes to it do not last. */
-  interface Shown<S> {
-    Map<String, ? extends List<?>> to(Function<S, Map<String, ? extends List<?>>> decision);
-  }
-
+record Scope<S>(
+    Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> capture, Supplier<S> present) {
   /** Makes the scope of a command, for one {@link Group}. */
   interface Factory<S> {
     /**
@@ -46,13 +42,13 @@ record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> captur
     return (sources, ofGroup) -> {
       EventStore store = requireNonNull(sources.get(streamId)).view().store();
       Folding<?, ?> stream =
-          ofGroup.computeIfAbsent(streamId, id -> new Folding<>(service, store, id, initial));
+          ofGroup.computeIfAbsent(streamId, id -> new Folding<>(service, store, id, initial.get()));
       return of(streamId, (Folding<S, ?>) stream);
     };
   }
 
   static <S> Scope<S> of(String streamId, Folding<S, ?> stream) {
-    return new Scope<>(Map.of(streamId, stream), stream::capture, stream::show);
+    return new Scope<>(Map.of(streamId, stream), stream::capture, stream::state);
   }
 
   /** See {@link Folding#savepoint}. */
@@ -69,7 +65,7 @@ record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> captur
           Supplier<S> state = capture.get();
           return () -> convert.apply(state.get());
         },
-        /* shown= */ decision -> shown.to(convert.andThen(decision)));
+        /* present= */ () -> convert.apply(present.get()));
   }
 
   <T, R> Scope<R> and(Scope<T> others, BiFunction<S, T, R> join) {
@@ -82,7 +78,6 @@ record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> captur
           Supplier<T> those = others.capture.get();
           return () -> join.apply(these.get(), those.get());
         },
-        /* shown= */ decision ->
-            shown.to(one -> others.shown.to(other -> decision.apply(join.apply(one, other)))));
+        /* present= */ () -> join.apply(present.get(), others.present.get()));
   }
 }

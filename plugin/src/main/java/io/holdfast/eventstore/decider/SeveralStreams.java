@@ -178,46 +178,6 @@ public final class SeveralStreams<S> {
   }
 
   /**
-   * Decides on events without metadata; see the other {@code decide}.
-   *
-   * @deprecated Use {@link #command} and {@link Commands#commit}, which store the same events.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public CompletionStage<DecidedAll<S>> decide(
-      Function<S, Map<String, ? extends List<?>>> decision) {
-    return decide(decision, EventMetadata.empty());
-  }
-
-  /**
-   * Decides on the states of all streams, and appends the events. All streams must still have these
-   * states when the events are stored, including those that get no events. If another writer got
-   * there first, the decision is made again on the new states, as a {@link CommandService} does.
-   * The service of the first stream sets the number of attempts.
-   *
-   * @param decision returns the new events by stream id; empty if nothing happens. It throws an
-   *     exception to refuse. A pure function, which may be called several times
-   * @param metadata the metadata of all events
-   * @return fails as {@link CommandService#handle(String, Object, EventMetadata)} does, and with an
-   *     {@link IllegalArgumentException} if there are events for another stream
-   * @deprecated Use {@link #command}, {@link Commands#withMetadata} and {@link Commands#commit},
-   *     which store the same events. They check the types of the events, take the same ids as
-   *     {@link CommandService#stream}, and need services on one store.
-   */
-  @Deprecated
-  public CompletionStage<DecidedAll<S>> decide(
-      Function<S, Map<String, ? extends List<?>>> decision, EventMetadata metadata) {
-    requireNonNull(decision, "decision");
-    requireNonNull(metadata, "metadata");
-    return start(
-        states -> decision.apply(combine(states)),
-        /* commandId= */ null,
-        metadata,
-        /* busyStream= */ null,
-        Command.Reply.throwing((states, streams) -> new DecidedAll<>(combine(states), streams)));
-  }
-
-  /**
    * Handles a decision in the queue of the busy stream, or else alone. A command's id becomes a
    * tag.
    */

@@ -102,21 +102,20 @@ final class SnapshotKeeper<S> {
    * commands for lack of an erased event, because a snapshot would hide that lack.
    *
    * @param eventsBefore a snapshot is due if a multiple of the interval was passed since this count
-   * @return whether the state is being saved
    */
-  boolean save(EventStore store, String streamId, FoldedState<S> state, long eventsBefore) {
+  void save(EventStore store, String streamId, FoldedState<S> state, long eventsBefore) {
     boolean isDue = state.events() / options.interval() > eventsBefore / options.interval();
     if (!isDue
         || state.hasSeveralSubjects()
         || state.model().refusal().isPresent()
         || streamsBeingSaved.size() >= MAX_SAVES
         || !streamsBeingSaved.add(streamId)) {
-      return false;
+      return;
     }
     // The command's events are stored, so its caller must get no exception. The stage catches all.
     var _ =
         CompletableFuture.completedFuture(state)
-            .thenApply(due -> snapshot(streamId, due)) // now, before the state changes again
+            .thenApply(due -> snapshot(streamId, due))
             .thenComposeAsync(due -> SnapshotSubjects.save(store, due), SharedThreads.workers())
             .whenComplete((saved, failure) -> {
               streamsBeingSaved.remove(streamId);
@@ -124,7 +123,6 @@ final class SnapshotKeeper<S> {
                 report(Stages.unwrap(failure));
               }
             });
-    return true;
   }
 
   private void report(Throwable failure) {

@@ -2,7 +2,6 @@
 package io.holdfast.eventstore.decider;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.eventstore.states.HeldState;
 import io.holdfast.internal.memory.RecentEntries;
 import java.util.Map;
 import java.util.Optional;
@@ -39,16 +38,9 @@ final class StateCache<S> {
     return new StateCache<>(maxStreams);
   }
 
-  /** A state that its command may change in place leaves the cache until it is added again. */
   synchronized Optional<FoldedState<S>> get(String streamId, long era) {
     Cached<S> cached = states.get(streamId);
-    if (cached == null || cached.era < era) {
-      return Optional.empty();
-    }
-    if (!cached.state.model().all(HeldState::isShareable)) {
-      states.remove(streamId);
-    }
-    return Optional.of(cached.state);
+    return cached == null || cached.era < era ? Optional.empty() : Optional.of(cached.state);
   }
 
   /** Remembers a state, unless a newer one of the stream is known. */

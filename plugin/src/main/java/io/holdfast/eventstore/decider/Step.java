@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.internal.eventstore.Destination;
@@ -29,8 +31,8 @@ record Step(
     Map<String, ? extends List<?>> decided;
     try {
       scope.streams().forEach((id, stream) -> results.put(id, earlierResult(command, stream)));
-      // shown() lends the present state to the decider.
-      decided = isRetry(command, scope) ? Map.of() : scope.shown().to(command.decision());
+      decided =
+          isRetry(command, scope) ? Map.of() : command.decision().apply(scope.present().get());
     } catch (Throwable thrown) {
       Map<String, Set<String>> subjects = new HashMap<>();
       scope.streams().forEach((id, stream) -> subjects.put(id, stream.subjects()));
@@ -76,12 +78,8 @@ record Step(
     Set<String> tags =
         command.tag() == null ? Set.of() : CommandIds.tags(command.tag(), scope.streams().keySet());
     decided.forEach((id, ofStream) -> {
-      Folding<?, ?> stream = scope.streams().get(id);
-      if (stream == null) {
-        throw new IllegalArgumentException(
-            "a decision has events for stream '%s', but depends only on %s; use one of these full ids, or add the stream"
-                .formatted(id, scope.streams().keySet()));
-      } else if (!ofStream.isEmpty()) {
+      Folding<?, ?> stream = requireNonNull(scope.streams().get(id));
+      if (!ofStream.isEmpty()) {
         List<NewEvent<?>> batch = stream.decided(ofStream, command.metadata(), tags);
         if (scope.streams().size() > 1) { // The first stream's store writes all batches.
           Destination writer = scope.streams().values().iterator().next().destination;

@@ -1,20 +1,84 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import java.util.List;
+
 /**
- * A {@link Decider} that must declare its {@link StatePolicy}. Implement it for an aggregate, whose
- * commands depend on all events of its stream. For commands that depend on only some, see {@link
- * ModelDecider}.
+ * The decision logic for one kind of stream, as pure functions: which events result from a command,
+ * and how an event changes the state. The pattern and its name are Jérémie Chassaing's, <a
+ * href="https://thinkbeforecoding.com/post/2021/12/17/functional-event-sourcing-decider">Functional
+ * Event Sourcing Decider</a> (2021). Implement it for an aggregate, whose commands depend on all
+ * events of its stream. For commands that depend on only some, see {@link ModelDecider}.
+ *
+ * <p>All three functions are pure: they change nothing but a mutable state that they are given, and
+ * always return the same result for the same arguments. This matters because a {@link
+ * CommandService} decides a command again, on a newer state, if another writer got there first. If
+ * a decision needs more than the state, such as the current time, put it into the command. The
+ * functions must not block. One decider serves any number of streams and threads at the same time.
  *
  * @param <C> the type of the commands
- * @param <S> the type of the state
+ * @param <S> the type of the state, which holds only the data that decisions need. It should be
+ *     immutable, because a service keeps states and uses them for later commands. Declare that, or
+ *     how it is copied, in {@link #statePolicy}
  * @param <E> the type of the events
  */
-public interface StreamDecider<C, S, E> extends Decider<C, S, E> {
+public interface StreamDecider<C, S, E> {
+  /** The state of a stream without events. */
+  S initialState();
+
+  /**
+   * The state before the first remaining event of a stream whose earlier events are deleted. By
+   * default it is the initial state.
+   *
+   * @param firstVersion the lowest version that is not deleted, from 2
+   */
+  default S stateAfterDeletion(long firstVersion) {
+    return initialState();
+  }
+
+  /**
+   * The events that result from a command, in order; empty if nothing happens.
+   *
+   * @throws CommandRefusedException to refuse the command. Any other exception refuses it, too, but
+   *     cannot be distinguished from a bug. The caller receives the exception unchanged
+   */
+  List<E> decide(C command, S state);
+
+  /**
+   * The state after an event. This function must accept every event that the stream may contain,
+   * because an event that is stored can no longer be refused.
+   */
+  S evolve(S state, E event);
+
+  /**
+   * The state after an event that was erased and has no {@linkplain
+   * io.holdfast.eventstore.EventStoreBuilder#redaction redacted form}. By default it is left out.
+   *
+   * @param type the event's stored type, because no upcaster can run
+   * @throws CommandRefusedException if no decision is possible without the event. All new commands
+   *     to the stream then get this refusal. The state can still be loaded, without the event
+   */
+  default S evolveErased(S state, String type) {
+    return state;
+  }
+
+  /**
+   * Whether a state may hold personal data from {@linkplain
+   * io.holdfast.eventstore.EventStoreBuilder#encryption encrypted} events. Must always return the
+   * same value.
+   *
+   * <p>Return false only if no erasure changes the state: {@link #evolve} must give the same result
+   * for an event and its redacted form, and so must {@link #evolveErased} if there is no such form.
+   * The state then outlasts erasures, and gets snapshots however many subjects its events have.
+   * These snapshots are <b>not encrypted, and never erased</b>.
+   */
+  default boolean stateHasPersonalData() {
+    return true;
+  }
+
   /**
    * Returns {@link StatePolicy#immutable} if no code ever changes a state or its parts, and {@link
    * StatePolicy#copiedBy} otherwise. Must always return the same value.
    */
-  @Override
   StatePolicy<S> statePolicy();
 }

@@ -4,12 +4,11 @@ package io.holdfast.eventstore.decider;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.EventQuery;
-import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.List;
 import java.util.Set;
 
 /** A decider whose commands depend on all events of the stream. */
-record WholeStream<C, S, E>(Decider<C, S, E> decider, Class<E> eventType)
+record WholeStream<C, S, E>(StreamDecider<C, S, E> decider, Class<E> eventType)
     implements ModelDecider<C, S, E> {
   @Override
   public DecisionModel<S> model(C command) {
@@ -26,8 +25,7 @@ record WholeStream<C, S, E>(Decider<C, S, E> decider, Class<E> eventType)
     return DecisionModel.holding(
         EventQuery.all(),
         eventType,
-        HeldState.of(
-            state, decider.statePolicy(), decider::initialState, decider.getClass(), eventType),
+        HeldState.of(state, requireNonNull(decider.statePolicy(), "statePolicy")),
         decider::evolve,
         decider::evolveErased);
   }

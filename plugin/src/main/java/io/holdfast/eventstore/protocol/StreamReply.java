@@ -157,17 +157,6 @@ public sealed interface StreamReply extends StreamMessage {
       requireNonNull(metadata, "metadata");
     }
 
-    /**
-     * Information with the metadata revision 0.
-     *
-     * @deprecated Use the constructor with a {@code metadataRevision}.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public Info(long version, long deletedTo, boolean closed, StreamMetadata metadata) {
-      this(version, deletedTo, closed, metadata, 0);
-    }
-
     /** Whether the stream has an event. */
     public boolean exists() {
       return version > deletedTo;

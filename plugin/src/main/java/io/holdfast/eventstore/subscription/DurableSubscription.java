@@ -11,11 +11,9 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.decider.Committed;
 import io.holdfast.eventstore.decider.Decided;
-import io.holdfast.eventstore.decider.DecidedAll;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.async.Stages;
-import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
 import io.holdfast.internal.subscription.operations.NeededStreams;
@@ -78,18 +76,8 @@ public final class DurableSubscription {
    *     start under this name may be refused
    */
   public static CompletionStage<Void> delete(EventStore store, String name) {
-    return delete(Destination.systemOf(store), store, name);
-  }
-
-  /**
-   * Deletes a subscription through the given actor system.
-   *
-   * @deprecated Use {@link #delete(EventStore, String)}: the store knows its actor system.
-   */
-  @Deprecated
-  public static CompletionStage<Void> delete(ActorSystem<?> system, EventStore store, String name) {
     named(name); // Throws if the name is invalid.
-    return SubscriptionRegistry.get(system, store)
+    return SubscriptionRegistry.of(store)
         .retire(name, /* ledger= */ Optional.empty(), names -> names.delete(name));
   }
 
@@ -105,20 +93,9 @@ public final class DurableSubscription {
    *     it again, even after a crash. Until then, any start under either name may be refused
    */
   public static CompletionStage<Void> rename(EventStore store, String from, String to) {
-    return rename(Destination.systemOf(store), store, from, to);
-  }
-
-  /**
-   * Renames a subscription through the given actor system.
-   *
-   * @deprecated Use {@link #rename(EventStore, String, String)}: the store knows its actor system.
-   */
-  @Deprecated
-  public static CompletionStage<Void> rename(
-      ActorSystem<?> system, EventStore store, String from, String to) {
     named(from); // Throws if the name is invalid.
     named(to);
-    return SubscriptionRegistry.get(system, store)
+    return SubscriptionRegistry.of(store)
         .retire(from, /* ledger= */ Optional.empty(), names -> names.rename(from, to));
   }
 
@@ -238,20 +215,7 @@ public final class DurableSubscription {
    * names one of these streams.
    */
   public CompletionStage<Void> awaitHandled(Committed committed, Duration timeout) {
-    return awaitAll(requireNonNull(committed, "committed").streams().values(), timeout);
-  }
-
-  /**
-   * Waits for the new events of all streams of a decision.
-   *
-   * @deprecated Use {@link #awaitHandled(Committed, Duration)}.
-   */
-  @Deprecated
-  public CompletionStage<Void> awaitHandled(DecidedAll<?> decided, Duration timeout) {
-    return awaitAll(requireNonNull(decided, "decided").streams().values(), timeout);
-  }
-
-  private CompletionStage<Void> awaitAll(Collection<AppendBatchResult> streams, Duration timeout) {
+    var streams = requireNonNull(committed, "committed").streams().values();
     return Stages.unwrapped(Stages.all(streams, appended -> awaitHandled(appended, timeout)));
   }
 

@@ -19,7 +19,6 @@ import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.EventConsumer;
 import io.holdfast.internal.subscription.handler.EventHandling;
 import io.holdfast.internal.subscription.handler.HandlerCalls;
-import io.holdfast.internal.subscription.handler.LedgerStore;
 import io.holdfast.internal.subscription.node.SubscriptionSettings;
 import java.time.Duration;
 import java.util.Locale;
@@ -39,7 +38,7 @@ public final class DurableSubscriptionBuilder {
   private FeedFilter filter = FeedFilter.all();
   private FeedOffset from = FeedOffset.beginning();
   private int instances = 1;
-  private Optional<FailurePolicy> policy = Optional.empty();
+  private FailurePolicy policy = FailurePolicy.retryForever();
   private Optional<Duration> handlerTimeout = Optional.empty();
   private Optional<ErasureHandling.Callback> onErased = Optional.empty();
   private Optional<PositionLog> positionLog = Optional.empty();
@@ -95,17 +94,16 @@ public final class DurableSubscriptionBuilder {
 
   /**
    * Sets what happens to an event on which the handler keeps failing. The default is {@link
-   * FailurePolicy#retryForever}, which keeps the order and recovers from any outage. The deprecated
-   * start methods default to {@link FailurePolicy#parkEvent}.
+   * FailurePolicy#retryForever}, which keeps the order and recovers from any outage.
    */
   public DurableSubscriptionBuilder onFailure(FailurePolicy policy) {
-    this.policy = Optional.of(requireNonNull(policy, "policy"));
+    this.policy = requireNonNull(policy, "policy");
     return this;
   }
 
   /** The policy given to {@link #onFailure}, or else {@link FailurePolicy#retryForever}. */
   public FailurePolicy failurePolicy() {
-    return policy.orElse(FailurePolicy.retryForever());
+    return policy;
   }
 
   /**
@@ -125,8 +123,7 @@ public final class DurableSubscriptionBuilder {
    * <p><b>The node may only have paused. The handler may then run on two nodes at once, and get
    * events again after later ones of the same stream.</b> So use this only if such a repeat does no
    * harm. A handler with transactions needs no such call: its offset lets only one node commit, so
-   * it always moves quickly. With the deprecated start, that needs {@link
-   * TransactionalFeedHandler#allowsOffsetsInReplays}.
+   * it always moves quickly.
    *
    * <p>It has no effect with {@code holdfast.event-store.failover = off}.
    */
@@ -216,9 +213,7 @@ public final class DurableSubscriptionBuilder {
    * Like {@link #onErased}, for {@link #startInTransactions(EventStore, int,
    * TransactionalFeedHandler)}. No transaction with an event of the subject in plaintext commits
    * after the last callback. A restore of the handler's database repeats the callbacks that it has
-   * undone. A rescale does not repeat those that all instances have finished. With the deprecated
-   * start, the handler must {@linkplain TransactionalFeedHandler#allowsOffsetsInReplays allow
-   * offsets in replays}.
+   * undone. A rescale does not repeat those that all instances have finished.
    */
   public DurableSubscriptionBuilder onErasedInTransaction(ErasureHandler.Transactional callback) {
     requireNonNull(callback, "callback");
@@ -237,21 +232,12 @@ public final class DurableSubscriptionBuilder {
     return this;
   }
 
-  private void requireFittingCallback(Optional<TransactionalFeedHandler> handler) {
-    if (erasesInTransactions != handler.isPresent()) {
+  private void requireFittingCallback(boolean hasTransactions) {
+    if (erasesInTransactions != hasTransactions) {
       throw new IllegalStateException(
           "subscription '%s': use onErasedInTransaction with startInTransactions, and onErased with any other start"
               .formatted(name));
-    } else if (handler.isPresent() && !guardsOffsetInReplays(handler.get())) {
-      throw new IllegalStateException(
-          "subscription '%s': a replay without an offset could bring erased data back; return true from the handler's allowsOffsetsInReplays()"
-              .formatted(name));
     }
-  }
-
-  /** A ledger needs no offset with a replay, because it locks its offsets itself. */
-  private static boolean guardsOffsetInReplays(TransactionalFeedHandler handler) {
-    return handler instanceof LedgerStore || handler.allowsOffsetsInReplays();
   }
 
   static int checkedInstances(String name, int instances) {
@@ -286,23 +272,6 @@ public final class DurableSubscriptionBuilder {
   }
 
   /**
-   * Starts the subscription in the given actor system, by default with {@link
-   * FailurePolicy#parkEvent}.
-   *
-   * @deprecated Its default policy lets later events overtake one that has failed. Use {@link
-   *     #start(EventStore, FeedEventHandler)}, which continues at the stored position. If you set
-   *     no policy, replay or discard the parked events first: an instance waits when it reaches a
-   *     later event of their streams. If the handler throws {@link ParkEventException}, set {@link
-   *     FailurePolicy#parkStream()}.
-   */
-  @Deprecated
-  public DurableSubscription start(
-      ActorSystem<?> system, EventStore store, FeedEventHandler handler) {
-    requireNonNull(handler, "handler");
-    return launchWithOldDefault(system, store, EventHandling.oneByOne(handler));
-  }
-
-  /**
    * Starts the subscription for one entity type. The handler gets the events of these streams that
    * match the filter, with their type. It does not get {@linkplain ErasedPayload erased} ones, or
    * those of other classes that the serializer knows. Otherwise it behaves like the other {@code
@@ -314,26 +283,6 @@ public final class DurableSubscriptionBuilder {
    */
   public <E> DurableSubscription start(
       TypedStreams<E> streams, Function<StreamDomainEvent<E>, CompletionStage<?>> handler) {
-    return launch(streams.store(), narrowTo(streams, handler));
-  }
-
-  /**
-   * Starts the subscription for one entity type, by default with {@link FailurePolicy#parkEvent}.
-   *
-   * @deprecated Its default policy lets later events overtake one that has failed. Use {@link
-   *     #start(TypedStreams, Function)}; see {@link #start(ActorSystem, EventStore,
-   *     FeedEventHandler)} for how to switch.
-   */
-  @Deprecated
-  public <E> DurableSubscription start(
-      ActorSystem<?> system,
-      TypedStreams<E> streams,
-      Function<StreamDomainEvent<E>, CompletionStage<?>> handler) {
-    return launchWithOldDefault(system, streams.store(), narrowTo(streams, handler));
-  }
-
-  private <E> EventHandling narrowTo(
-      TypedStreams<E> streams, Function<StreamDomainEvent<E>, CompletionStage<?>> handler) {
     requireNonNull(handler, "handler");
     filter(filter.entityType(streams.entityType()));
     FeedEventHandler unlessErased =
@@ -341,7 +290,7 @@ public final class DurableSubscriptionBuilder {
             event.event().payload() instanceof ErasedPayload
                 ? CompletableFuture.completedFuture(event)
                 : handler.apply(streams.typed(event.event()));
-    return EventHandling.oneByOne(unlessErased).of(streams.eventType());
+    return launch(streams.store(), EventHandling.oneByOne(unlessErased).of(streams.eventType()));
   }
 
   /**
@@ -361,21 +310,6 @@ public final class DurableSubscriptionBuilder {
   }
 
   /**
-   * Starts the subscription with batches, by default with {@link FailurePolicy#parkEvent}.
-   *
-   * @deprecated Its default policy lets later events overtake one that has failed. Use {@link
-   *     #startInBatches(EventStore, int, FeedBatchHandler)}; see {@link #start(ActorSystem,
-   *     EventStore, FeedEventHandler)} for how to switch.
-   */
-  @Deprecated
-  public DurableSubscription startInBatches(
-      ActorSystem<?> system, EventStore store, int maxEvents, FeedBatchHandler handler) {
-    requireNonNull(handler, "handler");
-    return launchWithOldDefault(
-        system, store, EventHandling.inBatches(checked(maxEvents), handler));
-  }
-
-  /**
    * Starts the subscription like {@link #startInBatches(EventStore, int, FeedBatchHandler)}, with a
    * handler that stores the offset together with the effects of the events, so that each event
    * takes effect exactly once. The replay of a parked event changes the offset, too.
@@ -385,23 +319,7 @@ public final class DurableSubscriptionBuilder {
   public DurableSubscription startInTransactions(
       EventStore store, int maxEvents, TransactionalFeedHandler handler) {
     requireNonNull(handler, "handler");
-    return launch(
-        store, EventHandling.inTransactions(checked(maxEvents), new WithOffsetsInReplays(handler)));
-  }
-
-  /**
-   * Starts the subscription with transactions, by default with {@link FailurePolicy#parkEvent}.
-   *
-   * @deprecated Its default policy lets later events overtake one that has failed. Use {@link
-   *     #startInTransactions(EventStore, int, TransactionalFeedHandler)}; see {@link
-   *     #start(ActorSystem, EventStore, FeedEventHandler)} for how to switch.
-   */
-  @Deprecated
-  public DurableSubscription startInTransactions(
-      ActorSystem<?> system, EventStore store, int maxEvents, TransactionalFeedHandler handler) {
-    requireNonNull(handler, "handler");
-    return launchWithOldDefault(
-        system, store, EventHandling.inTransactions(checked(maxEvents), handler));
+    return launch(store, EventHandling.inTransactions(checked(maxEvents), handler));
   }
 
   private int checked(int maxEvents) {
@@ -417,36 +335,21 @@ public final class DurableSubscriptionBuilder {
     return maxEvents;
   }
 
-  private DurableSubscription launchWithOldDefault(
-      ActorSystem<?> system, EventStore store, EventHandling handling) {
-    return launch(system, store, handling, policy.orElse(FailurePolicy.parkEvent()));
-  }
-
   private DurableSubscription launch(EventStore store, EventHandling handling) {
-    return launch(Destination.systemOf(store), store, handling, failurePolicy());
-  }
-
-  private DurableSubscription launch(
-      ActorSystem<?> system, EventStore store, EventHandling handling, FailurePolicy chosen) {
-    requireNonNull(system, "system");
-    requireNonNull(store, "store");
-    if (positionLog.isPresent() && handling.transactional().isPresent()) {
+    ActorSystem<?> system = Destination.systemOf(store);
+    boolean hasTransactions = handling.transactional().isPresent();
+    if (positionLog.isPresent() && hasTransactions) {
       throw new IllegalStateException(
           "subscription '%s': a handler with transactions stores its own offsets; leave out positionLog"
               .formatted(name));
     }
-    onErased.ifPresent(any -> requireFittingCallback(handling.transactional()));
+    onErased.ifPresent(any -> requireFittingCallback(hasTransactions));
     Optional<ErasureHandling> erasures =
         ErasingHandler.callbacks(handling.handler(), onErased)
             .map(callback -> ErasureHandling.of(store, callback, skipsEarlierErasures));
     HandlerCalls calls = new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout);
-    EventHandling configured = handling.withErasures(erasures).with(chosen, calls);
+    EventHandling configured = handling.withErasures(erasures).with(policy, calls);
     FeedFilter named = QueryTypes.ofSubscription(name, filter, store, handling.payloadType());
-    boolean isFenced =
-        handling
-            .transactional()
-            .filter(DurableSubscriptionBuilder::guardsOffsetInReplays)
-            .isPresent();
     EventConsumer consumer =
         new EventConsumer(
             name,
@@ -455,7 +358,7 @@ public final class DurableSubscriptionBuilder {
             configured,
             store,
             refusesSkipping,
-            allowsQuickTakeover || isFenced,
+            allowsQuickTakeover || hasTransactions,
             positionLog,
             deferredEvents,
             checkpointEvents);

@@ -13,11 +13,8 @@ import java.util.Optional;
  * @param events the events to handle, in feed order. Empty if only the offset changes, because an
  *     event was parked, replayed, discarded or deleted, because none came for a long time, or
  *     because the number of instances changes
- * @param offset the change of the stored offset that belongs to the transaction. With the
- *     deprecated {@code startInTransactions}, it is empty when parked events are replayed: the
- *     stored offset then stays as it is. But see {@link
- *     TransactionalFeedHandler#allowsOffsetsInReplays}. The events that {@link
- *     FailurePolicy#parkStream} retries or releases by itself come with a change
+ * @param offset the change of the stored offset that belongs to the transaction. It is present in
+ *     every batch of a subscription, also in the replay of a parked event
  */
 public record FeedBatch(List<FeedEvent> events, Optional<OffsetChange> offset) {
   public FeedBatch {

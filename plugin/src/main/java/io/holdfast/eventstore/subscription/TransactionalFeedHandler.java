@@ -17,8 +17,9 @@ import java.util.concurrent.CompletionStage;
  * lasts until its stage has completed. After a {@linkplain
  * DurableSubscriptionBuilder#handlerTimeout timeout} or an {@linkplain
  * DurableSubscription#interrupt interrupt}, it lasts until its method has returned. The replay of a
- * parked event counts as a call of the instance that has the event's stream. But its batch names no
- * instance, so give replays their own connection if there are several instances.
+ * parked event counts as a call of the instance that has the event's stream. If that instance is
+ * busy on another node, the replay may lose the race for the offset, and count as failed: pause the
+ * subscription, and replay again.
  *
  * <p>A transaction that exceeds the timeout parks nothing. It is retried with half as many events.
  *
@@ -36,8 +37,7 @@ public interface TransactionalFeedHandler {
    * <p>After a restore, the subscription redelivers the lost events. That includes events which
    * were parked or set aside at the time of the backup, because the offset names them. Rebuild
    * instead in two cases: the backup is older than a rescale; or a release that did not name parked
-   * events wrote its offsets, and one of those events has been handled since. See also {@link
-   * #allowsOffsetsInReplays}.
+   * events wrote its offsets, and one of those events has been handled since.
    *
    * @param instance the number of the instance, from 0
    * @return empty if none is stored: the instance then begins where the subscription began. If the
@@ -78,24 +78,6 @@ public interface TransactionalFeedHandler {
    * offset, and then uses the offset that the instance has last reported.
    */
   default boolean allowsOverlappingCalls() {
-    return false;
-  }
-
-  /**
-   * Whether the batches of {@link DurableSubscription#replayParked()} may change the offset. If so,
-   * it records the replay, and a crash after the commit does not repeat the event. Only the
-   * deprecated {@code startInTransactions}, which takes an actor system, asks. With the other one,
-   * replays always have an offset.
-   *
-   * <p>Without an offset, the instance records the replay some poll intervals later, in a
-   * transaction without events. If the database loses the replay before that, rebuild. If it loses
-   * only that record, the event is redelivered.
-   *
-   * <p>If the event's instance is busy on another node, a replay with an offset may lose the race
-   * for the offset, and count as failed: pause the subscription, and replay again. The retries of
-   * {@code parkStream()} always have an offset.
-   */
-  default boolean allowsOffsetsInReplays() {
     return false;
   }
 }

@@ -214,16 +214,6 @@ public final class StreamHost {
     }
   }
 
-  /** Like {@link #start}, but accepts the settings and the clock of an existing instance. */
-  public static StreamHost hostedOrStarted(
-      ActorSystem<?> system, EventStoreSettings settings, InstantSource clock) {
-    Hosts all = Id.INSTANCE.apply(system);
-    synchronized (all) {
-      StreamHost hosted = all.byEntityType.get(settings.entityType());
-      return hosted == null ? start(system, settings, clock) : hosted;
-    }
-  }
-
   private static boolean isEnding(ActorSystem<?> system) {
     return system.getWhenTerminated().toCompletableFuture().isDone()
         || CoordinatedShutdown.get(system).getShutdownReason().isPresent();

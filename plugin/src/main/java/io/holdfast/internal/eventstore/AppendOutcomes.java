@@ -20,7 +20,6 @@ import java.util.concurrent.CompletionStage;
  * all appends in {@link ForwardingEventStore#onAppend}, which uses only {@code AppendAllOutcome},
  * so the other forms are converted to it and back.
  */
-@SuppressWarnings("deprecation") // Failed outcomes still implement the deprecated Refused.
 public final class AppendOutcomes {
   private AppendOutcomes() {}
 
@@ -39,7 +38,7 @@ public final class AppendOutcomes {
   }
 
   public static AppendAllOutcome failed(EventStoreException failure) {
-    return SeveralAppends.refused(List.of((AppendOutcome.Refused) AppendOutcome.of(failure)));
+    return SeveralAppends.refused(List.of((AppendOutcome.Failed) AppendOutcome.of(failure)));
   }
 
   public static AppendAllOutcome stored(Map<String, AppendBatchResult> results) {
@@ -73,7 +72,7 @@ public final class AppendOutcomes {
   }
 
   public static AppendOutcome ofOnlyStream(AppendAllOutcome outcome) {
-    return outcome instanceof AppendAllOutcome.Refused refused
+    return outcome instanceof AppendAllOutcome.Failed refused
         ? AppendOutcome.of(refused.exception())
         : outcome.orThrow().streams().values().iterator().next();
   }

@@ -40,7 +40,6 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>{@link RetryUntilCertain} judges one reply, but each try of a transaction has one for each
  * stream. So it gets their {@link #summary}, and the caller gets the replies of the last try.
  */
-@SuppressWarnings("deprecation") // Creates the outcomes, whose failed cases are all Refused.
 record SeveralAppends(StreamAppends appends) {
   /** First loads the keys that encrypt the payloads. If that is refused, nothing is sent. */
   CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
@@ -53,7 +52,7 @@ record SeveralAppends(StreamAppends appends) {
   }
 
   private AppendAllOutcome unsent(EventStoreException reason, long began) {
-    return measured(refused(List.of((AppendOutcome.Refused) AppendOutcome.of(reason))), began);
+    return measured(refused(List.of((AppendOutcome.Failed) AppendOutcome.of(reason))), began);
   }
 
   /**
@@ -173,7 +172,7 @@ record SeveralAppends(StreamAppends appends) {
   private static AppendAllOutcome outcome(
       AppendToStreams input, List<Part> parts, Try last, boolean generatedIds) {
     Map<String, AppendOutcome.Stored> stored = new LinkedHashMap<>();
-    List<AppendOutcome.Refused> refused = new ArrayList<>();
+    List<AppendOutcome.Failed> refused = new ArrayList<>();
     for (int i = 0; i < parts.size(); i++) {
       Part part = parts.get(i);
       String id = part.streamId();
@@ -192,20 +191,20 @@ record SeveralAppends(StreamAppends appends) {
       if (outcome instanceof AppendOutcome.Stored done) {
         stored.put(id, done);
       } else {
-        refused.add((AppendOutcome.Refused) outcome);
+        refused.add((AppendOutcome.Failed) outcome);
       }
     }
     return refused.isEmpty() ? new AppendAllOutcome.Stored(stored) : refused(refused);
   }
 
   /** Has the first stream's exception. If that is a conflict, its message lists all refusals. */
-  static AppendAllOutcome refused(List<AppendOutcome.Refused> streams) {
+  static AppendAllOutcome refused(List<AppendOutcome.Failed> streams) {
     EventStoreException first = streams.get(0).exception();
     if (streams.size() == 1 || !(first instanceof ConcurrencyException conflict)) {
-      return new AppendAllOutcome.Refused(first, streams);
+      return new AppendAllOutcome.Failed(first, streams);
     }
     List<String> all = streams.stream().map(one -> one.exception().getMessage()).toList();
-    return new AppendAllOutcome.Refused(
+    return new AppendAllOutcome.Failed(
         new ConcurrencyException(
             conflict.streamId(),
             conflict.expected(),
@@ -218,7 +217,7 @@ record SeveralAppends(StreamAppends appends) {
   /** Measures the append as one, whatever its streams. Only the kind of the outcome counts. */
   private AppendAllOutcome measured(AppendAllOutcome outcome, long began) {
     appends.ended(
-        outcome instanceof AppendAllOutcome.Refused refused
+        outcome instanceof AppendAllOutcome.Failed refused
             ? refused.streams().get(0)
             : new AppendOutcome.Appended(List.of(), 0),
         began);

@@ -38,7 +38,6 @@ import java.util.function.Function;
  * @param changes the conversions of event types that upcasters may make
  * @param timeout for all rounds of an append together
  */
-@SuppressWarnings("deprecation") // Creates the outcomes, whose failed cases are all Refused.
 record UpcastAppends(
     Streams streams,
     EventCodec codec,
@@ -73,7 +72,7 @@ record UpcastAppends(
     rounds.add(streamId, expected);
     return rounds.run(
         left -> send.apply(rounds.toSend(streamId, expected), left),
-        outcome -> outcome instanceof AppendOutcome.Refused refused ? List.of(refused) : List.of(),
+        outcome -> outcome instanceof AppendOutcome.Failed refused ? List.of(refused) : List.of(),
         /* outcomeOf= */ refusals -> refusals.get(0));
   }
 
@@ -87,7 +86,7 @@ record UpcastAppends(
     return rounds.run(
         left -> send.apply(rounds.toSend(input), left),
         outcome ->
-            outcome instanceof AppendAllOutcome.Refused refused ? refused.streams() : List.of(),
+            outcome instanceof AppendAllOutcome.Failed refused ? refused.streams() : List.of(),
         SeveralAppends::refused);
   }
 
@@ -122,12 +121,12 @@ record UpcastAppends(
     /** Runs rounds until one has no conflict, or a real one. {@code O} is the outcome. */
     <O> CompletionStage<O> run(
         Function<Duration, CompletionStage<O>> send,
-        Function<O, List<AppendOutcome.Refused>> refusalsIn,
-        Function<List<AppendOutcome.Refused>, O> outcomeOf) {
+        Function<O, List<AppendOutcome.Failed>> refusalsIn,
+        Function<List<AppendOutcome.Failed>, O> outcomeOf) {
       round++;
       return send.apply(round == 1 ? timeout : timeLeft())
           .thenCompose(outcome -> {
-            List<AppendOutcome.Refused> reported = refusalsIn.apply(outcome);
+            List<AppendOutcome.Failed> reported = refusalsIn.apply(outcome);
             // An outcome's refusals are all of one kind, so the first stands for all.
             if (reported.isEmpty() || !(reported.get(0) instanceof AppendOutcome.Conflict)) {
               return completedFuture(outcome);
@@ -146,13 +145,13 @@ record UpcastAppends(
     }
 
     /** The real conflicts, or else the first failure of a check. Empty if a round should follow. */
-    private List<AppendOutcome.Refused> finalRefusals(List<Optional<EventStoreException>> checks) {
-      List<AppendOutcome.Refused> refusals =
+    private List<AppendOutcome.Failed> finalRefusals(List<Optional<EventStoreException>> checks) {
+      List<AppendOutcome.Failed> refusals =
           checks.stream()
               .flatMap(Optional::stream)
-              .map(exception -> (AppendOutcome.Refused) AppendOutcome.of(exception))
+              .map(exception -> (AppendOutcome.Failed) AppendOutcome.of(exception))
               .toList();
-      List<AppendOutcome.Refused> conflicts =
+      List<AppendOutcome.Failed> conflicts =
           refusals.stream().filter(AppendOutcome.Conflict.class::isInstance).toList();
       return conflicts.isEmpty() ? refusals.stream().limit(1).toList() : conflicts;
     }

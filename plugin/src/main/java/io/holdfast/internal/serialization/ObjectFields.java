@@ -69,7 +69,7 @@ public final class ObjectFields {
   }
 
   /** The class itself, or its nearest superclass that belongs to the JDK. */
-  public static Class<?> jdkBase(Class<?> type) {
+  private static Class<?> jdkBase(Class<?> type) {
     return isJdk(type) ? type : jdkBase(type.getSuperclass());
   }
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.failover.FailedOverMembers;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
@@ -72,6 +73,11 @@ public final class SubscriptionRegistry {
             /* isStopping= */ () -> shutdown.getShutdownReason().isPresent(),
             /* hasEnded= */ () -> system.getWhenTerminated().toCompletableFuture().isDone(),
             Measurements.get(system)::report);
+  }
+
+  /** The registry in the store's own actor system. */
+  public static SubscriptionRegistry of(EventStore store) {
+    return get(Destination.systemOf(store), store);
   }
 
   public static SubscriptionRegistry get(ActorSystem<?> system, EventStore store) {

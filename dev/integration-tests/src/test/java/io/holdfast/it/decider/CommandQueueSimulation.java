@@ -30,7 +30,6 @@ import io.holdfast.eventstore.decider.StateSnapshots;
 import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.it.fixtures.Wrapper;
-import io.holdfast.it.fixtures.compat.FormerCalls;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.lang.reflect.Method;
@@ -70,8 +69,7 @@ import org.jspecify.annotations.Nullable;
 final class CommandQueueSimulation {
   enum States {
     IMMUTABLE,
-    COPIED,
-    MUTABLE_WITHOUT_POLICY
+    COPIED
   }
 
   /** Each breaks a fact on which the queue relies. */
@@ -196,7 +194,6 @@ final class CommandQueueSimulation {
       return switch (states) {
         case IMMUTABLE -> StatePolicy.immutable();
         case COPIED -> StatePolicy.copiedBy(state -> new Calls(new ArrayList<>(state.calls())));
-        case MUTABLE_WITHOUT_POLICY -> FormerCalls.undeclaredPolicy();
       };
     }
 

@@ -26,8 +26,8 @@ import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TenantStore;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.it.fixtures.WriterLogs;
-import io.holdfast.it.fixtures.compat.FormerDecorator;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -342,7 +342,7 @@ class SearchTest {
     for (EventStore wrapper :
         List.of(
             tenant,
-            new FormerDecorator(store),
+            Wrapper.MINIMAL.around(store),
             TracingEventStore.of(tenant, OpenTelemetry.noop()))) {
       assertThat(failure(search.readPage(wrapper), RejectedException.class))
           .hasMessageContaining("would bypass");

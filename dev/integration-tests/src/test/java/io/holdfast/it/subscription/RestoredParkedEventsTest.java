@@ -12,7 +12,6 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.it.fixtures.Stages;
-import io.holdfast.it.fixtures.compat.FormerCalls;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A handler's database falls back to a time when events were parked or set aside. */
@@ -64,16 +62,9 @@ class RestoredParkedEventsTest {
   }
 
   private DurableSubscription start(String settings) {
-    return start(settings, /* replaysHaveOffsets= */ true);
-  }
-
-  private DurableSubscription start(String settings, boolean replaysHaveOffsets) {
     configure(settings);
     var builder = DurableSubscription.named("payments").onFailure(FailurePolicy.parkStream());
-    DurableSubscription subscription =
-        replaysHaveOffsets
-            ? builder.startInTransactions(store, 10, ledger)
-            : FormerCalls.startInTransactions(builder, system, store, 10, ledger);
+    DurableSubscription subscription = builder.startInTransactions(store, 10, ledger);
     get(subscription.awaitHandled("good", 1, Patience.LIMIT));
     return subscription;
   }
@@ -144,10 +135,9 @@ class RestoredParkedEventsTest {
     assertThat(sql.all()).isEqualTo(effectsUpTo(4));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void repeatsAnOperatorsReplay(boolean replaysHaveOffsets) {
-    DurableSubscription subscription = start(PARKS, replaysHaveOffsets);
+  @Test
+  void repeatsAnOperatorsReplay() {
+    DurableSubscription subscription = start(PARKS);
     Runnable restore = ledger.backUp();
     ledger.events.accept(BAD + "@1");
     get(subscription.replayParked());
@@ -174,9 +164,9 @@ class RestoredParkedEventsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 1", "false, 1", "true, 2"})
-  void repeatsMoreEventsThanFitIntoAnOffset(boolean replaysHaveOffsets, int instances) {
-    DurableSubscription subscription = start(PARKS, replaysHaveOffsets);
+  @ValueSource(ints = {1, 2})
+  void repeatsMoreEventsThanFitIntoAnOffset(int instances) {
+    DurableSubscription subscription = start(PARKS);
     appendFailingLongIds();
     get(subscription.awaitCaughtUp(Patience.LIMIT));
     get(subscription.rescale(instances));

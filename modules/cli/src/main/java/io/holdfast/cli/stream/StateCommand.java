@@ -9,7 +9,7 @@ import io.holdfast.cli.common.TimeArgument;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decided;
-import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.internal.eventstore.StoreBuilder;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -74,7 +74,7 @@ final class StateCommand extends OneStreamCommand {
       names = "--decider",
       required = true,
       paramLabel = "CLASS",
-      description = "A Decider with a no-argument constructor.")
+      description = "A StreamDecider with a no-argument constructor.")
   private String decider = "";
 
   @ArgGroup(multiplicity = "1")
@@ -133,7 +133,8 @@ final class StateCommand extends OneStreamCommand {
     if (serialization.setup != null) {
       create(classes.loadClass(serialization.setup), Consumer.class).accept(store);
     }
-    Decider<Object, Object, Object> logic = create(classes.loadClass(decider), Decider.class);
+    StreamDecider<Object, Object, Object> logic =
+        create(classes.loadClass(decider), StreamDecider.class);
     return CommandService.of(
         store.config(node.reads().keyspace().store()).start(), logic, Object.class);
   }

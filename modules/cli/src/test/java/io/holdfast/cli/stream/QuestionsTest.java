@@ -13,7 +13,8 @@ import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.copy.Batches;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.eventstore.EventStoreBuilder;
-import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -41,7 +42,12 @@ class QuestionsTest {
 
   record Paid(long cents) {}
 
-  static final class Sum implements Decider<Paid, Long, Paid> {
+  static final class Sum implements StreamDecider<Paid, Long, Paid> {
+    @Override
+    public StatePolicy<Long> statePolicy() {
+      return StatePolicy.immutable();
+    }
+
     @Override
     public Long initialState() {
       return 0L;
@@ -157,11 +163,13 @@ class QuestionsTest {
         Files.writeString(
             sources.resolve("Till.java"),
             """
+            import io.holdfast.eventstore.decider.*;
             import java.time.Instant;
             import java.util.*;
             record Paid(long cents) {}
             record Total(long cents, Optional<Instant> since) {}
-            class Till implements io.holdfast.eventstore.decider.Decider<Paid, Total, Paid> {
+            class Till implements StreamDecider<Paid, Total, Paid> {
+              public StatePolicy<Total> statePolicy() { return StatePolicy.immutable(); }
               public Total initialState() { return new Total(0, Optional.of(Instant.EPOCH)); }
               public List<Paid> decide(Paid command, Total sum) { return List.of(); }
               public Total evolve(Total sum, Paid paid) {

@@ -64,7 +64,6 @@ public final class RunningManager {
     deadlines.grown(slot);
   }
 
-  @SuppressWarnings("deprecation") // The caller may have chosen the actor system.
   public void start() {
     Dispatch dispatch = new Dispatch(engine, deadlines.wheel, host);
     Positions positions = new Positions(engine, deadlines.wheel, host);
@@ -80,7 +79,6 @@ public final class RunningManager {
             .deferredEvents(
                 new AwaitedSteps(definition, inspection, host, () -> status().waitsFor()))
             .startInBatches(
-                system,
                 processes.store(),
                 MAX_BATCH,
                 events ->

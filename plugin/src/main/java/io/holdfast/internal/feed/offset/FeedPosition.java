@@ -311,7 +311,6 @@ public final class FeedPosition extends FeedOffset {
   }
 
   /** The offset before the event at a position of a single log. Positions begin at 1. */
-  @SuppressWarnings("deprecation") // Only applications should not call it.
   public static FeedPosition inSingleLog(long position) {
     return of(singleLog(position));
   }
@@ -334,8 +333,6 @@ public final class FeedPosition extends FeedOffset {
    *
    * @throws ForeignOffsetException if the offset names several logs
    */
-  @Override
-  @SuppressWarnings("deprecation") // Only applications should not call it.
   public OptionalLong positionInSingleLog() {
     if (logPositions != null && logPositions.nextWriter() > LogPositions.FIRST_WRITER + 1) {
       throw new ForeignOffsetException(

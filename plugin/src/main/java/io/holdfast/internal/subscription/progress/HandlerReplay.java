@@ -66,7 +66,7 @@ final class HandlerReplay {
   }
 
   /** The transaction takes the event out of those owed, and adds a {@link Receipt}. */
-  CompletionStage<Void> withOffset() {
+  CompletionStage<Void> inTransaction() {
     return transactions
         .queued(instance, () -> ifDue(stored -> commit(stored, MAX_RACES)))
         .thenCompose(done ->
@@ -76,17 +76,11 @@ final class HandlerReplay {
   }
 
   /**
-   * The offset stays, so a resolution asks the instance to take the event out of those owed. An
-   * unnamed event needs one, too: {@link UnnamedRows} may be naming it.
+   * For an event without parts. The offset stays, so a resolution asks the instance to take the
+   * event out of those owed. An unnamed event needs one, too: {@link UnnamedRows} may be naming it.
    */
-  CompletionStage<Void> withoutOffset() {
-    return ifDue(stored -> {
-      CompletionStage<Void> applied =
-          parts.isEmpty()
-              ? completedFuture(null)
-              : transactions.handle(instance, parts, Optional.empty());
-      return applied.thenCompose(done -> asOutage(rows.resolutions().addReplayed(event)));
-    });
+  CompletionStage<Void> withoutTransaction() {
+    return ifDue(stored -> asOutage(rows.resolutions().addReplayed(event)));
   }
 
   /** Empty during or after a rescale: the offset is for another number of instances. */
@@ -119,7 +113,7 @@ final class HandlerReplay {
     return local
         .handling()
         .requireUnerased(parts) // Fails if the callback for their erasure may have run.
-        .thenCompose(unerased -> transactions.handle(instance, parts, Optional.of(change)));
+        .thenCompose(unerased -> transactions.handle(instance, parts, change));
   }
 
   private CompletionStage<Void> retryIfOffsetMoved(

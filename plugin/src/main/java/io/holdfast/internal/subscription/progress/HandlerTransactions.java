@@ -13,6 +13,7 @@ import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.handler.HandlerCalls;
 import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.handler.HandlerException;
+import io.holdfast.internal.subscription.handler.LedgerStore;
 import io.holdfast.internal.subscription.handler.LedgerStore.EarlierEventParkedException;
 import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import io.holdfast.internal.subscription.handler.OwedAnnotation;
@@ -100,11 +101,11 @@ final class HandlerTransactions {
         });
   }
 
-  CompletionStage<Void> handle(
-      int instance, List<FeedEvent> events, Optional<OffsetChange> change) {
+  CompletionStage<Void> handle(int instance, List<FeedEvent> events, OffsetChange change) {
     return calls
-        .<Object>call(turn(instance), () -> handler.handle(new FeedBatch(events, change)))
-        .thenRun(() -> change.ifPresent(made -> seen.put(instance, Optional.of(made.after()))));
+        .<Object>call(
+            turn(instance), () -> handler.handle(new FeedBatch(events, Optional.of(change))))
+        .thenRun(() -> seen.put(instance, Optional.of(change.after())));
   }
 
   /** The offset without annotations. */
@@ -199,7 +200,7 @@ final class HandlerTransactions {
       OffsetChange change, List<FeedEvent> events, Optional<Receipt> receipt) {
     return replace(
         change,
-        made -> handle(change.instance(), events, Optional.of(made)),
+        made -> handle(change.instance(), events, made),
         owed -> completedFuture(Change.removing(owedAmong(events, owed))),
         receipt);
   }
@@ -207,10 +208,7 @@ final class HandlerTransactions {
   /** Replaces an offset in a transaction without events. */
   CompletionStage<Void> commit(OffsetChange change, Edit edit) {
     return replace(
-        change,
-        made -> handle(change.instance(), List.of(), Optional.of(made)),
-        edit,
-        Optional.empty());
+        change, made -> handle(change.instance(), List.of(), made), edit, Optional.empty());
   }
 
   /** Fails if an event would overtake an owed one, which a restore may have just brought back. */
@@ -294,8 +292,8 @@ final class HandlerTransactions {
                 && OwedAnnotation.withoutAnnotations(now).equals(wanted.change().before());
     CompletionStage<String> committed =
         wanted.transaction().apply(annotated).thenApply(done -> annotated.after());
-    if (!handler.allowsOffsetsInReplays() && OwedAnnotation.textIn(annotated.before()).isEmpty()) {
-      // No replay changes the annotations, and the caller reads the offset after a failure.
+    if (handler instanceof LedgerStore && OwedAnnotation.textIn(annotated.before()).isEmpty()) {
+      // Its replays change no annotation, and the caller reads the offset after a failure.
       return committed;
     }
     return committed.exceptionallyCompose(failure ->

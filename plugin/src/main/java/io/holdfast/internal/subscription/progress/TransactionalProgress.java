@@ -274,22 +274,12 @@ record TransactionalProgress(
         "the handler's offset belongs to another number of instances. Restore a backup from after the last rescale, or delete the handler's data and offsets");
   }
 
+  /** The offset gets a {@link Receipt} that prevents a second replay. */
   @Override
   public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
-    return replay(event, parts, handler.allowsOffsetsInReplays());
-  }
-
-  @Override
-  public CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
-    return replay(event, parts, /* withOffset= */ true);
-  }
-
-  /** With {@code withOffset}, the offset gets a {@link Receipt} that prevents a second replay. */
-  private CompletionStage<Commit> replay(
-      ParkedEvent event, List<FeedEvent> parts, boolean withOffset) {
     HandlerReplay replay = new HandlerReplay(local, transactions, event, parts);
     Blame forTimeout = Blame.OUTAGE; // A timeout does not count against the event.
-    return (withOffset && !parts.isEmpty() ? replay.withOffset() : replay.withoutOffset())
+    return (parts.isEmpty() ? replay.withoutTransaction() : replay.inTransaction())
         .handle((done, failure) ->
             failure == null
                 ? new Commit.Committed()

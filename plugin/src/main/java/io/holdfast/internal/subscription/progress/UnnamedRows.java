@@ -72,7 +72,7 @@ record UnnamedRows(
         annotation -> {
           String after = annotation.addTo(offset, definition.instances());
           return transactions.handle(
-              instance, List.of(), Optional.of(new OffsetChange(instance, stored, after)));
+              instance, List.of(), new OffsetChange(instance, stored, after));
         });
   }
 }

@@ -116,8 +116,6 @@ final class ModelDatabase {
   /** Whether a transactional handler has a connection for each call. */
   boolean hasPool;
 
-  boolean hasOffsetsInReplays;
-
   /** The number of instances for which an offset without a number is meant. */
   int firstInstances;
 
@@ -173,11 +171,6 @@ final class ModelDatabase {
               world.trace(() -> "removes " + subject);
               draft.names().remove(subject);
             });
-  }
-
-  /** Whether a transaction that applies a parked event also records that. */
-  boolean recordsReplays() {
-    return kind == Kind.LEDGER || hasOffsetsInReplays;
   }
 
   /** Rewrites the offsets like an earlier release, which relies on the rows of parked events. */
@@ -330,11 +323,7 @@ final class ModelDatabase {
       // A repetition in the feed may park an event that has taken effect, and a former owner one
       // that its successor applies.
       world.require(
-          !isReplay
-              || !hasOffsetsInReplays
-              || !has(event)
-              || event.isParkedAnew
-              || event.isParkedByFormerOwner,
+          !isReplay || !has(event) || event.isParkedAnew || event.isParkedByFormerOwner,
           Rule.REPLAYS_ONCE,
           () -> event + " is replayed after it has taken effect");
       apply(machine, draft, given);
@@ -448,17 +437,9 @@ final class ModelDatabase {
                 @Override
                 public CompletionStage<?> handle(FeedBatch batch) {
                   CompletionStage<?> call = ledger.handle(batch);
-                  Optional<Integer> instance = batch.offset().map(OffsetChange::instance);
-                  boolean isKnown =
-                      instance.isPresent() || ModelConnections.areOfFirstInstance(batch.events());
-                  return isKnown && !hasPool
-                      ? connections.use(instance.orElse(0), limit, call)
-                      : call;
-                }
-
-                @Override
-                public boolean allowsOffsetsInReplays() {
-                  return hasOffsetsInReplays;
+                  return hasPool
+                      ? call
+                      : connections.use(batch.offset().orElseThrow().instance(), limit, call);
                 }
 
                 @Override

@@ -65,8 +65,6 @@ final class ModelRows {
   private final Map<String, String> pages = new HashMap<>();
 
   /** When a row of a parked event was last stored or removed. */
-  long parkedAt = -1;
-
   ModelRows(World world, ModelLog log, PlantedBug bug, int instances, int checkpointEvents) {
     this.world = world;
     this.log = log;
@@ -244,8 +242,7 @@ final class ModelRows {
           isFree ? Math::max : Math::min);
     } else if (name.equals("park") || name.equals("removeParked")) {
       ParkedEvent row = (ParkedEvent) values[1];
-      parkedAt = world.millis();
-      log.event(row.streamId(), row.version()).parkedUntil = parkedAt;
+      log.event(row.streamId(), row.version()).parkedUntil = world.millis();
     } else if (name.equals("setBuild")
         && Boolean.TRUE.equals(result)
         && machine.equals(world.outside)) {

@@ -96,7 +96,6 @@ final class SubscriptionHistory {
   private final List<String> streams;
   private final SubscriptionStore tool;
   private boolean rollsOut;
-  private long backedUpAt;
   private UUID backedUpIn;
 
   SubscriptionHistory(long seed, PlantedBug bug) {
@@ -133,13 +132,11 @@ final class SubscriptionHistory {
             checkpointEvents.orElse(SimulatedNode.CHECKPOINT_EVENTS));
     this.database = new ModelDatabase(world, log, rows, bug, kind, policy.keepsOrder(), hasTimeout);
     database.hasPool = seed % 3 == 0;
-    database.hasOffsetsInReplays = seed % 5 != 0 || erases;
     this.hasFailover = seed % 23 < 12;
     this.hasFormerRelease = seed % 23 < 4;
     this.allowsQuickTakeover =
         switch (kind) {
-          case LEDGER -> true;
-          case TRANSACTIONS -> database.hasOffsetsInReplays;
+          case LEDGER, TRANSACTIONS -> true;
           default -> seed % 29 < 10;
         };
     database.firstInstances = rows.definition().instances();
@@ -319,11 +316,8 @@ final class SubscriptionHistory {
 
   /** A backup from the middle of a handover does not say whose final offsets it has. */
   private void backUp() {
-    if (!rows.definition().isRescaling()
-        && database.namesAllOwed()
-        && (database.recordsReplays() || rows.parked().isEmpty())) {
+    if (!rows.definition().isRescaling() && database.namesAllOwed()) {
       database.backUp();
-      backedUpAt = world.millis();
       backedUpIn = rows.definition().generation();
     }
   }
@@ -333,7 +327,6 @@ final class SubscriptionHistory {
     Subscription now = rows.definition();
     if (database.kind == Kind.LEDGER
         || (database.kind == Kind.TRANSACTIONS
-            && (database.recordsReplays() || rows.parkedAt < backedUpAt)
             && !now.isRescaling()
             && now.generation().equals(backedUpIn))) {
       world.trace(() -> "restores");

@@ -112,7 +112,7 @@ public final class NodeProgram {
           done(
               DurableSubscription.named("all")
                   .instances(2)
-                  .start(system, store, item -> handle(item.event()))
+                  .start(store, item -> handle(item.event()))
                   .started()
                   .thenAccept(subscription::complete));
       case "parked" -> get(get(subscription).parked()).size();
