@@ -19,10 +19,10 @@ import java.util.TreeSet;
  * upgrade step. Delete such a line by hand: recording never does, so none goes by accident.
  *
  * <p>Any commit may become a release, so a baseline must also list everything that is new. A run
- * with {@code -Dholdfast.released.record} adds those lines.
+ * with {@code -Dholdfast.test.record} adds those lines.
  */
 public final class Released {
-  private static final String RECORD = "holdfast.released.record";
+  private static final String RECORD = "holdfast.test.record";
 
   private final Path file;
   private final boolean isRecording;

@@ -35,7 +35,7 @@ class ReleasedTest {
   void failsUntilANewLineIsRecorded() {
     List<String> offered = List.of("--seed", "--lag", "--heap");
     assertThatThrownBy(() -> new Released(file, false).check(offered))
-        .hasMessageContaining("-Dholdfast.released.record")
+        .hasMessageContaining("-Dholdfast.test.record")
         .hasMessageEndingWith("\n--lag");
 
     new Released(file, true).check(offered);
