@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests of all modules wait for conditions, with the limit of {@link Patience} and no other. The
  * helpers that several packages of integration tests share are in one package. Classes that start
- * several Cassandra nodes have the tag {@code alone}. Only packages named {@code compat} use
- * deprecated calls.
+ * several Cassandra nodes have the tag {@code alone}. No main source deprecates anything.
  */
 class TestSourcesTest {
   private static final Pattern PACKAGE = Pattern.compile("package (io\\.holdfast\\.it\\.\\w+);");
@@ -44,22 +43,18 @@ class TestSourcesTest {
 
   private static final Pattern ALONE = Pattern.compile("^@Tag\\(\"alone\"\\)$", Pattern.MULTILINE);
 
-  /** The compiler does not report a deprecated call inside a deprecated declaration either. */
-  private static final Pattern SUPPRESSION =
-      Pattern.compile("@SuppressWarnings\\([^)]*\"(deprecation|removal)\"|\n *@Deprecated\\b");
-
   @Test
-  void useDeprecatedCallsOnlyInCompatPackages() throws IOException {
-    List<Path> suppressing = new ArrayList<>();
-    for (Path file : SourceFiles.in("src/test/java")) {
-      if (SUPPRESSION.matcher(Files.readString(file)).find()) {
-        suppressing.add(file);
+  void noMainSourceIsDeprecated() throws IOException {
+    List<Path> sources = SourceFiles.in("src/main/java");
+    List<Path> deprecating = new ArrayList<>();
+    for (Path file : sources) {
+      if (Files.readString(file).contains("@Deprecated")) {
+        deprecating.add(file);
       }
     }
-    assertThat(suppressing).map(TestSourcesTest::name).contains("FormerApiTest");
-    assertThat(suppressing)
-        .filteredOn(file -> !file.getParent().endsWith("compat"))
-        .as("use the replacement, or test what differs in a package named compat")
+    assertThat(sources).map(TestSourcesTest::name).contains("EventStore");
+    assertThat(deprecating)
+        .as("delete the member; if the manual shows it, add the upgrade step to CHANGELOG.md")
         .isEmpty();
   }
 
