@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It finds the events that were acknowledged before its first page, and are not deleted. It
  * reads the writer logs for that time range, so its cost does not grow with the store. It also
  * reads those of later imports, and later logs that do not record how old their events can be (see
- * {@code docs/operations/upgrading.md}). If the logs do not cover the range, it reads all
- * streams, and {@linkplain Page#scanReason says so}. It writes nothing.
+ * {@code docs/operations/upgrading.md}). If the logs do not cover the range, it reads all streams,
+ * and {@linkplain Page#scanReason says so}. It writes nothing.
  *
  * <p>A wrapper of the store cannot filter the results, so the search is rejected unless each
  * wrapper {@linkplain ForwardingEventStore#allowsSearch allows it}. For the events of persistent
