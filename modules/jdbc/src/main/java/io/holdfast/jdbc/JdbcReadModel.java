@@ -101,7 +101,7 @@ public final class JdbcReadModel {
     requireValidName(name);
     // retire() applies the change to Cassandra and to the rows in SQL. Then it stops the
     // subscription on this node.
-    return SubscriptionRegistry.of(store)
+    return SubscriptionRegistry.get(Destination.systemOf(store), store)
         .retire(name, rowsIn(dataSource), subscriptions -> subscriptions.delete(name));
   }
 
@@ -116,7 +116,7 @@ public final class JdbcReadModel {
       EventStore store, DataSource dataSource, String from, String to) {
     requireValidName(from);
     requireValidName(to);
-    return SubscriptionRegistry.of(store)
+    return SubscriptionRegistry.get(Destination.systemOf(store), store)
         .retire(from, rowsIn(dataSource), subscriptions -> subscriptions.rename(from, to));
   }
 

@@ -29,7 +29,6 @@ class KafkaRecordTest {
     logger.detachAppender(log);
   }
 
-  @Tag("released")
   @ParameterizedTest
   @CsvSource({
     "ce_tenant_id, acme, letters and digits",

@@ -125,7 +125,7 @@ public final class DeciderSpecification<C, S, E> {
         return stateOf(decider, command, next);
       }
 
-      /** Holds the state under the decider's policy, as a command service does. */
+      // Holds the state under the decider's policy, as a command service does.
       private S copy(S state) {
         return decider.statePolicy() instanceof StatePolicy.Copied<S> copied
             ? copied.copier().apply(state)

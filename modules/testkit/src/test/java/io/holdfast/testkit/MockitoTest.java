@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that applications have written with Mockito against a release. */
-@Tag("released")
 class MockitoTest {
   interface Event {}
 

@@ -14,6 +14,7 @@ import io.holdfast.eventstore.decider.Decided;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
 import io.holdfast.internal.subscription.operations.NeededStreams;
@@ -77,7 +78,7 @@ public final class DurableSubscription {
    */
   public static CompletionStage<Void> delete(EventStore store, String name) {
     named(name); // Throws if the name is invalid.
-    return SubscriptionRegistry.of(store)
+    return SubscriptionRegistry.get(Destination.systemOf(store), store)
         .retire(name, /* ledger= */ Optional.empty(), names -> names.delete(name));
   }
 
@@ -95,7 +96,7 @@ public final class DurableSubscription {
   public static CompletionStage<Void> rename(EventStore store, String from, String to) {
     named(from); // Throws if the name is invalid.
     named(to);
-    return SubscriptionRegistry.of(store)
+    return SubscriptionRegistry.get(Destination.systemOf(store), store)
         .retire(from, /* ledger= */ Optional.empty(), names -> names.rename(from, to));
   }
 

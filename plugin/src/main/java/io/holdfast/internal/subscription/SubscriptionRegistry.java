@@ -75,11 +75,6 @@ public final class SubscriptionRegistry {
             Measurements.get(system)::report);
   }
 
-  /** The registry in the store's own actor system. */
-  public static SubscriptionRegistry of(EventStore store) {
-    return get(Destination.systemOf(store), store);
-  }
-
   public static SubscriptionRegistry get(ActorSystem<?> system, EventStore store) {
     Map<Object, SubscriptionRegistry> byStore = Id.INSTANCE.apply(system).byStore;
     String config = store.config();

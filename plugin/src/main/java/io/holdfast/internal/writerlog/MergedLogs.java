@@ -92,10 +92,6 @@ public final class MergedLogs {
   private final Map<UUID, Log> logs = new TreeMap<>();
   private final Predicate<UUID> isFinished;
 
-  public MergedLogs() {
-    this(writer -> false); // The tests of earlier releases call this constructor.
-  }
-
   /**
    * @param isFinished for logs that are not being read: whether all their rows have been taken and
    *     no more will follow

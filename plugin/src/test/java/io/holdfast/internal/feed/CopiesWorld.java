@@ -243,7 +243,7 @@ final class CopiesWorld {
   private void read() {
     readers--;
     Moment began = bug == Bug.A_PAGE_SERVES_A_LATER_READER ? start : clocks.now();
-    MergedLogs merged = new MergedLogs();
+    MergedLogs merged = new MergedLogs(_ -> false);
     for (Node node : nodes) {
       merged.add(node.id, LogRow.FIRST_POSITION);
       merged.read(node.id, node.log);

@@ -97,7 +97,6 @@ class QueriedTypesTest extends OnBothStores {
     assertThat(get(store.streamExists(stream))).isFalse();
   }
 
-  @Tag("released")
   @ParameterizedTest
   @ValueSource(classes = {StudentEnrolled.class, SchoolEvent.class})
   void aQueryMayAlsoNameATypeWithoutAClass(Class<?> eventClass) {

@@ -35,7 +35,6 @@ class AwaitInCallbackTest extends OnBothStores {
   }
 
   @Test
-  @Tag("released")
   void returnsInTheCallbackOfACompleteOrRejectedStage() {
     var complete = notes.append(id, NOTED);
     get(complete);

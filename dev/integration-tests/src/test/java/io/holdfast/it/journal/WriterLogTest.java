@@ -75,7 +75,7 @@ class WriterLogTest {
 
   /** The batches of one stream that a reader of both logs finds, as {@code first-last}. */
   private List<String> merged(JournalSystem journal, UUID... writers) {
-    MergedLogs logs = new MergedLogs();
+    MergedLogs logs = new MergedLogs(_ -> false);
     for (UUID writer : writers) {
       logs.add(writer, LogRow.FIRST_POSITION);
       logs.read(writer, log(journal, writer));

@@ -128,7 +128,7 @@ class LanesSearchTest {
     for (int replica : quorum) {
       next.accept(label + " repairs " + replica, state.store(found, replica));
     }
-    MergedLogs merged = new MergedLogs();
+    MergedLogs merged = new MergedLogs(_ -> false);
     merged.add(WRITER, LogRow.FIRST_POSITION);
     merged.read(WRITER, decode(found, lanes));
     long taken = Stream.generate(merged::take).takeWhile(Optional::isPresent).count();
