@@ -5,7 +5,9 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
 import io.holdfast.eventstore.subscription.ErasureHandler;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -76,12 +78,16 @@ public final class DurableSubscriptions {
     awaitStarted();
   }
 
-  /** Spring waits for the result. */
+  /** Spring waits for the result. A subscription that is still starting has no calls to wait for. */
   CompletableFuture<Void> stop() {
-    return CompletableFuture.allOf(
-        started.values().stream()
-            .map(one -> one.stop().toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+    List<CompletableFuture<Void>> running = new ArrayList<>();
+    for (DurableSubscription one : started.values()) {
+      CompletableFuture<Void> stopped = one.stop().toCompletableFuture();
+      if (one.started().toCompletableFuture().isDone()) {
+        running.add(stopped);
+      }
+    }
+    return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new));
   }
 
   /** Holds the web server back, so that a changed filter applies before requests append events. */

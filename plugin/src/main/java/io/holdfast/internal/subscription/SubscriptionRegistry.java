@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
-import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.failover.FailedOverMembers;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
