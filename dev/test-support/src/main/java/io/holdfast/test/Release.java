@@ -35,7 +35,8 @@ public record Release(String commit) {
           new Release("186bd455"),
           new Release("a2bd545d"),
           new Release("37a8bd50"),
-          new Release("918bfe39"));
+          new Release("918bfe39"),
+          new Release("667276215"));
 
   private interface Content {
     void writeTo(Path folder) throws IOException;

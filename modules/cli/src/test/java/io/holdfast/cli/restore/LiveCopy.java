@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  * A backup that has each part of each table from a moment of its own, as the snapshots of many
  * Cassandra nodes do. It copies the cells with their write times.
  */
-final class LiveCopy {
+public final class LiveCopy {
   /** A range of a table's tokens. */
   record Piece(String table, int part, int parts) {}
 
@@ -55,13 +55,13 @@ final class LiveCopy {
   private final Map<String, List<Insert>> inserts = new TreeMap<>();
   private final Instant began = nextMillisecond();
 
-  LiveCopy(CqlSession session, Tool tool) {
+  public LiveCopy(CqlSession session, Tool tool) {
     this.session = session;
     this.tool = tool;
   }
 
   /** A time that is after all that has happened, and whose millisecond has ended. */
-  static Instant nextMillisecond() {
+  public static Instant nextMillisecond() {
     Instant time = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     await()
         .pollInterval(Duration.ofMillis(1))
@@ -69,7 +69,7 @@ final class LiveCopy {
     return time;
   }
 
-  Instant began() {
+  public Instant began() {
     return began;
   }
 
@@ -82,7 +82,7 @@ final class LiveCopy {
     return pieces;
   }
 
-  void takeTables(Predicate<String> which) {
+  public void takeTables(Predicate<String> which) {
     pieces().stream().filter(piece -> which.test(piece.table())).forEach(this::take);
   }
 
@@ -152,7 +152,7 @@ final class LiveCopy {
   }
 
   /** Replaces the tables, and loads the copy. */
-  void restoreWithout(String... tables) throws Exception {
+  public void restoreWithout(String... tables) throws Exception {
     prepare();
     loadWithout(tables);
   }

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A keyspace as a text file, with one CQL statement in each line: the schema as Cassandra describes
- * it, and all rows. Tombstones and times to live are not kept.
+ * A keyspace as a text file, with CQL statements that each end a line: the schema as Cassandra
+ * describes it, and all rows. Tombstones and times to live are not kept.
  */
 final class KeptKeyspace {
   private static final String NAME = "KEYSPACE_NAME";
@@ -45,8 +45,8 @@ final class KeptKeyspace {
   static void load(CqlSession session, String keyspace, Path file) throws IOException {
     session.setSchemaMetadataEnabled(false); // The driver would wait a second after each table.
     try {
-      for (String line : Files.readAllLines(file)) {
-        session.execute(withTimeOfCopies(line).replace(NAME, keyspace));
+      for (String statement : Files.readString(file).split("(?<=;)\\R")) {
+        session.execute(withTimeOfCopies(statement).replace(NAME, keyspace));
       }
     } finally {
       session.setSchemaMetadataEnabled(null);

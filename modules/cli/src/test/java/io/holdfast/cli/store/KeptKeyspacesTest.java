@@ -42,12 +42,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Keyspaces as earlier builds left them after {@link KeptHistory} and {@link KeptIncidents}. Each
- * file is named {@code VERSION-COMMIT.cql}, and never changes. To keep the keyspace of the build at
- * hand:
+ * Keyspaces as earlier builds left them after {@link #keepsTheKeyspaceOfThisBuild}. Each file is
+ * named {@code VERSION-COMMIT.cql}, and never changes. {@link KeptSituationsTest} has the records
+ * that need a keyspace of their own. To keep all keyspaces of the build at hand:
  *
  * <pre>
- * mvn -B test -Pquick -pl modules/cli -am -Dtest='KeptKeyspacesTest#keeps*' -Dholdfast.test.keep=COMMIT
+ * mvn -B test -Pquick -pl modules/cli -am -Dtest='Kept*Test#keepsThe*' -Dholdfast.test.keep=COMMIT
  * </pre>
  */
 class KeptKeyspacesTest {
@@ -61,7 +61,11 @@ class KeptKeyspacesTest {
 
   static List<String> kept() throws IOException {
     try (Stream<Path> files = Files.list(KEPT)) {
-      return files.map(file -> String.valueOf(file.getFileName())).sorted().toList();
+      return files
+          .filter(Files::isRegularFile)
+          .map(file -> String.valueOf(file.getFileName()))
+          .sorted()
+          .toList();
     }
   }
 
@@ -85,6 +89,10 @@ class KeptKeyspacesTest {
 
   static List<String> keptWithIncidents() throws IOException {
     return keptSince("a2bd545d");
+  }
+
+  static List<String> keptWithLosses() throws IOException {
+    return keptSince("667276215");
   }
 
   private static List<String> keptSince(String commit) throws IOException {
@@ -113,11 +121,17 @@ class KeptKeyspacesTest {
   @Test
   @EnabledIfSystemProperty(named = "holdfast.test.keep", matches = ".+")
   void keepsTheKeyspaceOfThisBuild() throws Exception {
+    String commit = System.getProperty("holdfast.test.keep");
+    String file = "%s-%s.cql".formatted(Schema.VERSION, commit);
+    assertThat(KEPT.resolve(file)).doesNotExist();
     Tool tool = new Tool(CASSANDRA.contactPoint(), keyspace);
     KeptHistory.write(() -> Application.start(CASSANDRA.config(), keyspace), tool, folder);
     new KeptIncidents(CASSANDRA, tool).write(folder);
-    String file = "%s-%s.cql".formatted(Schema.VERSION, System.getProperty("holdfast.test.keep"));
-    assertThat(KEPT.resolve(file)).doesNotExist();
+    KeptScene scene = new KeptScene(CASSANDRA, tool, folder, commit);
+    new KeptCheckouts(scene).write();
+    new KeptReadModels(scene).write();
+    new KeptActors(scene).write();
+    new KeptLosses(scene).write();
     KeptKeyspace.save(CASSANDRA.session(), keyspace, KEPT.resolve(file));
   }
 
@@ -211,6 +225,18 @@ class KeptKeyspacesTest {
       new KeptTransfers(node).assertProcessesGoOn(file);
     }
     assertDone(tool.run("verify"));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("keptWithLosses")
+  void waitingEventsReadModelsActorsAndAcceptedLossesGoOn(String file) throws Exception {
+    KeptScene scene = KeptScene.load(CASSANDRA, KEPT.resolve(file), folder);
+    new KeptLosses(scene).assertGoesOn();
+    new KeptCheckouts(scene).assertGoesOn();
+    new KeptReadModels(scene).assertGoesOn();
+    new KeptActors(scene).assertGoesOn();
+    scene.run("verify");
   }
 
   /** As after a restore. Only the kept marks and receipts then say what has been decided. */

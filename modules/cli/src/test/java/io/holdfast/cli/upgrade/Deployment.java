@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.keyspace.KeyspaceReader;
-import io.holdfast.cli.upgrade.compat.NodeProgram;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.test.FreePort;
@@ -21,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** A new keyspace with its nodes, of this build and of earlier releases. */
+/** A new keyspace with its nodes, of this build and of a release. */
 public final class Deployment implements AutoCloseable {
   private static final Path PROGRAM =
       Path.of("src/test/java", NodeProgram.class.getName().replace('.', '/') + ".java");
@@ -35,7 +34,7 @@ public final class Deployment implements AutoCloseable {
     this.folder = folder;
   }
 
-  Tool tool() {
+  public Tool tool() {
     return tool;
   }
 

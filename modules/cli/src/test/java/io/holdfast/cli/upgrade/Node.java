@@ -4,7 +4,6 @@ package io.holdfast.cli.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.holdfast.cli.upgrade.compat.NodeProgram;
 import io.holdfast.test.ChildJvm;
 import io.holdfast.test.Patience;
 import java.nio.file.Path;

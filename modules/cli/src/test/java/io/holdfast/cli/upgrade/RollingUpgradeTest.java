@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
-import io.holdfast.cli.upgrade.compat.NodeProgram;
 import io.holdfast.test.Release;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.file.Path;

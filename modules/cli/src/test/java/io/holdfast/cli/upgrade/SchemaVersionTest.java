@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.cli.Application;
 import io.holdfast.cli.Tool;
-import io.holdfast.cli.upgrade.compat.NodeProgram;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;

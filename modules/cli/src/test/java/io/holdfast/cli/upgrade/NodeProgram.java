@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.cli.upgrade.compat;
+package io.holdfast.cli.upgrade;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -39,10 +39,9 @@ import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.javadsl.Sink;
 
 /**
- * The program of a node. It is compiled against each release, so it uses only their common API. It
- * answers each line of its input with one line that begins with {@code answer}.
+ * The program of a node. It is also compiled against the latest release, so it uses only the API
+ * that both have. It answers each line of its input with one line that begins with {@code answer}.
  */
-@SuppressWarnings("deprecation")
 public final class NodeProgram {
   private static final int CLIENTS = 4;
   public static final int STREAMS = 40;
