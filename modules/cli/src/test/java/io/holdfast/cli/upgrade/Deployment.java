@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.upgrade;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.cli.Tool;
-import io.holdfast.cli.common.ExitCode;
-import io.holdfast.cli.keyspace.KeyspaceReader;
-import io.holdfast.internal.cassandra.schema.Schema;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.test.FreePort;
 import io.holdfast.test.Release;
 import java.io.File;
@@ -98,19 +93,6 @@ public final class Deployment implements AutoCloseable {
     nodes.add(node);
     await().until(() -> node.ask("status"), "Up"::equals);
     return node;
-  }
-
-  /** Runs the command as a script does, and returns its messages. */
-  String migrate() {
-    Tool.Result result = tool.run("schema", "migrate", "--yes");
-    assertThat(result.code()).as(result.toString()).isEqualTo(ExitCode.FINE);
-    return result.err();
-  }
-
-  boolean hasLatestVersion() {
-    try (KeyspaceReader reader = tool.open()) {
-      return SchemaVersion.of(reader.settings()).number() == Schema.VERSION;
-    }
   }
 
   /** {@link Node#reported} of all nodes, also of those that have ended. */

@@ -3,7 +3,6 @@ package io.holdfast.cli.upgrade;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 import static java.util.stream.Collectors.joining;
 
 import io.holdfast.eventstore.AppendBatchInput;
@@ -85,14 +84,7 @@ public final class NodeProgram {
     return switch (words[0]) {
       case "status" -> Cluster.get(system).selfMember().status();
       case "ready" -> done(store.ready());
-      case "regions" ->
-          ((ShardRegion.CurrentRegions) askRegion(ShardRegion.getCurrentRegionsInstance()))
-              .getRegions()
-              .size();
-      case "shards" ->
-          ((ShardRegion.ShardRegionStats) askRegion(ShardRegion.getRegionStatsInstance()))
-              .getStats()
-              .size();
+      case "shards" -> countShards();
       case "append" -> done(store.appendBatch(event(words[1], words[2], UUID.randomUUID())));
       case "problems" -> new HoldfastHealthCheck(system.classicSystem()).recentProblems().keySet();
       case "read" ->
@@ -125,12 +117,7 @@ public final class NodeProgram {
 
   private static CompletionStage<Boolean> handle(StreamDomainEvent<?> event) {
     System.out.println("handled " + describe(event));
-    System.out.println("type " + event.type());
-    return switch (event.type()) {
-      case "Bad" -> failedFuture(new IllegalStateException("a bad event"));
-      case "Slow" -> new CompletableFuture<>();
-      default -> completedFuture(true);
-    };
+    return completedFuture(true);
   }
 
   private String startLoad() {
@@ -176,9 +163,11 @@ public final class NodeProgram {
     return event.streamId() + "/" + event.version() + "/" + event.id();
   }
 
-  private Object askRegion(Object request) {
+  private int countShards() {
     var region = ClusterSharding.get(system).shardRegion("holdfast-stream");
-    return get(Patterns.ask(region, request, Duration.ofSeconds(10)));
+    Object stats =
+        get(Patterns.ask(region, ShardRegion.getRegionStatsInstance(), Duration.ofSeconds(10)));
+    return ((ShardRegion.ShardRegionStats) stats).getStats().size();
   }
 
   private static String done(CompletionStage<?> stage) {

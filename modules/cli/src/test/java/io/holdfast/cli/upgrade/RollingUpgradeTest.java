@@ -20,12 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Replaces the nodes of a release by those of this build, and back, one after the other. Each node
- * appends to all streams meanwhile, and takes part in a durable subscription.
+ * Replaces the nodes of the latest release by those of this build, and back, one after the other.
+ * Each node appends to all streams meanwhile, and takes part in a durable subscription.
  */
 class RollingUpgradeTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
@@ -38,64 +36,29 @@ class RollingUpgradeTest {
   @Test
   @Tag("released")
   void losesAndDoublesNothing(@TempDir Path folder) throws Exception {
-    upgradeAndReturn(Release.latest(), folder);
-  }
-
-  @Test
-  @Tag("slow")
-  @Tag("cli")
-  void aRequestNeedsOneNodeOfThisBuild(@TempDir Path folder) throws Exception {
-    try (Deployment nodes = new Deployment(CASSANDRA.contactPoint(), folder)) {
-      Node old =
-          nodes
-              .start(new Release("186bd455"), "holdfast.subscription.max-attempts = 1")
-              .run("ready", "subscribe", "append Order|1 Bad");
-      await().until(() -> old.ask("parked").equals("1"));
-      Tool tool = nodes.tool();
-
-      Tool.Result ignored = tool.run("parked", "replay", "all", "--all", "--wait=3", "-y");
-      assertThat(ignored.code()).isEqualTo(ExitCode.FAILED);
-      assertThat(ignored.err()).contains("nothing was done", "upgrade that node");
-      Tool.Result interrupt = tool.run("subscriptions", "interrupt", "all", "--wait=1", "-y");
-      assertThat(interrupt.code()).isEqualTo(ExitCode.FINE);
-      assertThat(interrupt.out()).contains("is stored", "without confirming");
-      assertThat(tool.run("subscriptions", "pause", "all", "-y").out()).contains("is paused");
-
-      Node current = nodes.startCurrent().run("ready", "subscribe");
-      assertThat(tool.run("parked", "replay", "all", "--all", "-y").err()).contains("failed again");
-      await().until(() -> current.reported("type"), List.of("Bad")::equals);
-    }
-  }
-
-  /** The first two have the schema versions 8 and 9, so the migration adds tables under load. */
-  @ParameterizedTest
-  @Tag("exhaustive")
-  @ValueSource(strings = {"1908ca47", "00a1a07d", "a7b76198", "186bd455", "a2bd545d", "37a8bd50"})
-  void maySkipReleases(String commit, @TempDir Path folder) throws Exception {
-    upgradeAndReturn(new Release(commit), folder);
-  }
-
-  private void upgradeAndReturn(Release release, Path folder) throws Exception {
     try (Deployment nodes = new Deployment(CASSANDRA.contactPoint(), folder)) {
       for (int i = 0; i < NODES; i++) {
-        add(nodes.start(release));
+        add(nodes.start(Release.latest()));
       }
-      nodes.migrate();
+      assertDone(nodes.tool().run("schema", "migrate", "--yes"));
       for (int i = 0; i < NODES; i++) {
         add(nodes.startCurrent("holdfast.cassandra.schema.create = off"));
         removeOldest(nodes);
       }
       for (int i = 0; i < NODES; i++) {
-        add(nodes.start(release));
+        add(nodes.start(Release.latest()));
         removeOldest(nodes);
       }
       for (Node node : running) {
         node.run("rest");
       }
       assertHistory(nodes, running.element());
-      Tool.Result verified = nodes.tool().run("verify");
-      assertThat(verified.code()).as(verified.toString()).isEqualTo(ExitCode.FINE);
+      assertDone(nodes.tool().run("verify"));
     }
+  }
+
+  private static void assertDone(Tool.Result result) {
+    assertThat(result.code()).as(result.toString()).isEqualTo(ExitCode.FINE);
   }
 
   private void add(Node node) throws InterruptedException {

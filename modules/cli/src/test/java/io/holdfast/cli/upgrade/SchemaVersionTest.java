@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.cli.Application;
 import io.holdfast.cli.Tool;
+import io.holdfast.cli.common.ExitCode;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The schema version among nodes of this build. {@link EarlierReleasesTest} has earlier ones. */
+/** The schema version among nodes of this build. */
 @Tag("cli")
 class SchemaVersionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
@@ -92,6 +93,27 @@ class SchemaVersionTest {
       get(all.rescale(2));
       assertThat(get(all.status()).instances()).hasSize(2);
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void aRunningWriterOfAnEarlierVersionKeepsTheVersion() throws Exception {
+    Tool tool = new Tool(CASSANDRA.contactPoint(), keyspace);
+    String[] migrate = {"schema", "migrate", "--yes", "--require-latest"};
+    try (Application node = Application.start(CASSANDRA.config(), keyspace)) {
+      node.append("Order|1", 1);
+      setVersion(9);
+      CASSANDRA
+          .session()
+          .execute(
+              "UPDATE %s.writers SET schema_version = 9 WHERE bucket = 0 AND number = 1 IF EXISTS"
+                  .formatted(keyspace));
+      Tool.Result held = tool.run(migrate);
+      assertThat(held.code()).as(held.toString()).isNotEqualTo(ExitCode.FINE);
+      assertThat(held.err()).contains("writer 1 at " + node.system().address());
+    }
+    Tool.Result raised = tool.run(migrate);
+    assertThat(raised.code()).as(raised.toString()).isEqualTo(ExitCode.FINE);
   }
 
   @Test
