@@ -67,7 +67,7 @@ record KeptActors(KeptScene scene) implements KeptPart {
                 1,
                 REPLICA,
                 "manifest",
-                false,
+                /* deleted= */ false,
                 ActorRef.noSender(),
                 "writer")
             .withMetadata("of the event");

@@ -102,7 +102,8 @@ record KeptDamage(KeptScene scene, Kind kind) implements KeptPart {
     scene.assertNoNodeServes(kind.refusal);
     scene.run(
         Stream.concat(
-                Stream.of(kind.remedy.split(" ")), Stream.of("-y", "--save-to=" + scene.folder()))
+                Stream.of(kind.remedy.split(" ", -1)),
+                Stream.of("-y", "--save-to=" + scene.folder()))
             .toArray(String[]::new));
     try (Application node = scene.start("")) {
       for (String stream : STREAMS) {

@@ -45,7 +45,7 @@ final class KeptKeyspace {
   static void load(CqlSession session, String keyspace, Path file) throws IOException {
     session.setSchemaMetadataEnabled(false); // The driver would wait a second after each table.
     try {
-      for (String statement : Files.readString(file).split("(?<=;)\\R")) {
+      for (String statement : Files.readString(file).strip().split("(?<=;)\\R", -1)) {
         session.execute(withTimeOfCopies(statement).replace(NAME, keyspace));
       }
     } finally {

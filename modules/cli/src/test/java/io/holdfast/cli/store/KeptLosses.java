@@ -26,9 +26,9 @@ record KeptLosses(KeptScene scene) implements KeptPart {
         node.append(stream, 2);
         node.append(stream, 3);
       }
-      String delete = "DELETE FROM KS.events WHERE persistence_id = '%s' AND partition_nr = 0";
-      scene.execute(delete.formatted(BATCH) + " AND seq_nr > 2");
-      scene.execute(delete.formatted(EVENTS));
+      String delete = "DELETE FROM KS.events WHERE partition_nr = 0 AND persistence_id = ";
+      scene.execute(delete + "'%s' AND seq_nr > 2".formatted(BATCH));
+      scene.execute(delete + "'%s'".formatted(EVENTS));
       scene.execute("DELETE FROM KS.streams WHERE persistence_id = '%s'".formatted(ROW));
       relay.cut();
       for (String stream : streams) {
