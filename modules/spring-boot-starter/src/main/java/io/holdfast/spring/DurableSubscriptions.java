@@ -78,7 +78,9 @@ public final class DurableSubscriptions {
     awaitStarted();
   }
 
-  /** Spring waits for the result. A subscription that is still starting has no calls to wait for. */
+  /**
+   * Spring waits for the result. A subscription that is still starting has no calls to wait for.
+   */
   CompletableFuture<Void> stop() {
     List<CompletableFuture<Void>> running = new ArrayList<>();
     for (DurableSubscription one : started.values()) {

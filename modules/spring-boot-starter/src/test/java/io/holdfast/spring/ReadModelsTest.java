@@ -14,6 +14,8 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.Patience;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +46,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 class ReadModelsTest {
   record Greeted(String name) {}
 
-  private final EventStore store = InMemoryEventStore.of(Greeted.class);
+  private final EventStore store = OwnStores.withSubscriptionSettings("min-backoff = 10 ms", Greeted.class);
   private final TypedStreams<Greeted> people = store.streams("Person", Greeted.class);
   private final DataSource database =
       new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
@@ -53,7 +55,7 @@ class ReadModelsTest {
           .withConfiguration(AutoConfigurations.of(HoldfastAutoConfiguration.class))
           .withBean(EventStore.class, () -> store)
           .withPropertyValues(
-              "holdfast.spring.store=memory", "holdfast.subscription.min-backoff=10ms");
+              "holdfast.spring.store=memory");
 
   @Test
   void jdbcTemplateAndTransactionalCodeJoinTheTransaction() {
@@ -241,13 +243,18 @@ class ReadModelsTest {
             return new CompletableFuture<>();
           }
         };
-    application
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(HoldfastAutoConfiguration.class))
+        .withBean(EventSerializer.class, () -> JsonEventSerializer.of(Greeted.class))
         .withBean(EventSubscription.class, () -> hanging)
-        .withPropertyValues("holdfast.subscription.max-attempts=1")
+        .withPropertyValues(
+            "holdfast.spring.store=memory",
+            "holdfast.subscription.min-backoff=10ms",
+            "holdfast.subscription.max-attempts=1")
         .run(context -> {
           DurableSubscription subscription =
               context.getBean(DurableSubscriptions.class).get("hanging");
-          get(people.append("1", new Greeted("Ada"), new Greeted("Bo")));
+          get(context.getBean(EventStore.class).streams("Person", Greeted.class).append("1", new Greeted("Ada"), new Greeted("Bo")));
           get(subscription.awaitCaughtUp(Patience.LIMIT));
           assertThat(get(subscription.parked()))
               .extracting(ParkedEvent::attempts)
