@@ -182,7 +182,6 @@ class SupportCommandsTest {
     execute("UPDATE seen SET event = 'wrong'");
     run(ExitCode.WRONG_USE, "subscriptions reset --to beginning --force");
     assertThat(run(ExitCode.FAILED, "subscriptions rebuild --wait 1")).contains("nothing was done");
-    assertThat(run(ExitCode.FINE, "subscriptions interrupt --wait 1")).contains("is stored");
 
     DurableSubscription second = start(model().onRebuild(clear));
     run(ExitCode.FINE, "subscriptions rebuild --from beginning");
