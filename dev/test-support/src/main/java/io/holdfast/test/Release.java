@@ -25,7 +25,7 @@ import javax.tools.ToolProvider;
  * which several JVMs may share.
  */
 public record Release(String commit) {
-  /** The releases whose nodes and suites the tests can run, oldest first. */
+  /** The releases that have kept keyspaces, oldest first. Only the latest runs in tests. */
   public static final List<Release> RECENT =
       List.of(
           new Release("7cf624b5"),

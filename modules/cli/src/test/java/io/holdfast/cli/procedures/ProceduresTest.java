@@ -106,7 +106,7 @@ class ProceduresTest {
     String migrate = new Steps("operations/upgrading.md", "# Upgrading").last();
     try (Deployment nodes = new Deployment(west.contactPoint(), folder);
         CqlSession unrelated = datacenters.connect(west, ADMINISTRATOR, PASSWORD)) {
-      Node old = nodes.start(new Release("1908ca47"), Datacenters.config(west, ADMINISTRATOR));
+      Node old = nodes.start(Release.latest(), Datacenters.config(west, ADMINISTRATOR));
       old.run("ready", "subscribe", "append Order|1 Counted", "append Order|2 Counted");
       grantAndRepair();
       datacenters.cql(
@@ -118,7 +118,7 @@ class ProceduresTest {
       awaitHandled(nodes, before);
 
       operator.follow(migrate);
-      assertThat(schemaVersion(unrelated)).isEqualTo(8);
+      assertThat(schemaVersion(unrelated)).isEqualTo(Schema.VERSION);
       Node current = nodes.startCurrent(Datacenters.config(west, NODE));
       current.run("ready", "subscribe", "append Order|1 Counted");
       old.stop();
