@@ -35,9 +35,9 @@ class ServiceTest {
 
   @Test
   def savesNoSnapshotWhoseKeysWouldChange(): Unit = {
-    val lenient = EventStore.start(node.system, classOf[Seated])
+    val seated = EventStore.of(node.system, classOf[Seated])
     val snapshot = new StreamSnapshot("Hall|2", "hall", 1, 1, 1, Seated(Map(7 -> "Ann")))
-    assertFails("@JsonDeserialize(keyAs")(await(lenient.saveSnapshot(snapshot)))
+    assertFails("@JsonDeserialize(keyAs")(await(seated.saveSnapshot(snapshot)))
   }
 
   @Test

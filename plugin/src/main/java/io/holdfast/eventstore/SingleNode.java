@@ -209,7 +209,7 @@ public final class SingleNode implements AutoCloseable {
       List<String> seeds = config.getStringList("pekko.cluster.seed-nodes");
       if (!seeds.isEmpty()) {
         throw new IllegalArgumentException(
-            "pekko.cluster.seed-nodes = %s: a SingleNode joins no cluster; remove the setting, or use EventStore.of (formerly EventStore.start) with an actor system"
+            "pekko.cluster.seed-nodes = %s: a SingleNode joins no cluster; remove the setting, or use EventStore.of with an actor system"
                 .formatted(seeds));
       }
       JacksonVersions.check(config);

@@ -123,7 +123,7 @@ class SingleNodeTest {
                 List.of("pekko://holdfast@127.0.0.1:" + FreePort.on("127.0.0.1"))));
     assertThatThrownBy(() -> node("shop").settings(seeds).start())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("EventStore.start");
+        .hasMessageContaining("EventStore.of");
   }
 
   @Test
