@@ -69,6 +69,8 @@ public record Application(ActorSystem<Void> system, EventStore store) implements
                               }
                               event-store { cluster-timeout = 60 s, append-timeout = 180 s, read-timeout = 180 s }
                               snapshot-store { chunk-size = 64 KiB, circuit-breaker.call-timeout = 150 s }
+                              # Most tests are about removed rows; KeptDeletionsTest is about kept ones.
+                              feed.keep-deleted-events = off
                               subscription { checkpoint-events = 1, poll-interval = 100 ms, max-attempts = 1 }
                             }
                             pekko {

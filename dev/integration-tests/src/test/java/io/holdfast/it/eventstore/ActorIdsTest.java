@@ -163,6 +163,28 @@ class ActorIdsTest {
   }
 
   @Test
+  void aCleanupRefusesAListWithAStream() {
+    actors.store("Cart|listed", 1, "one");
+    get(store.appendBatch(note("Order|listed")));
+    List<String> ids = List.of("Cart|listed", "Order|listed");
+    Cleanup cleanup = new Cleanup(actors.system());
+
+    for (CompletionStage<?> refused :
+        List.of(
+            cleanup.deleteAll(ids),
+            cleanup.deleteAllEvents(ids),
+            cleanup.deleteEventsTo(ids, 1),
+            cleanup.dryRun().deleteAll(ids))) {
+      assertThat(failure(refused, IllegalArgumentException.class))
+          .hasMessageContainingAll("'Order|listed'", "event store", "deleteStream");
+    }
+    get(cleanup.cleanupBeforeSnapshot(ids, 1)); // It deletes nothing of a stream.
+
+    assertThat(get(store.readStream("Order|listed")).events()).hasSize(1);
+    assertThat(actors.replay("Cart|listed").texts()).containsExactly("one");
+  }
+
+  @Test
   void anIdIsFreeOnceItsEventsAreDeleted() {
     String id = "Order|reused";
     actors.store(id, 1, "one");

@@ -17,7 +17,6 @@ import io.holdfast.eventstore.protocol.StreamActors;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.it.fixtures.Keyspaces;
-import io.holdfast.it.fixtures.LoggedWarnings;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.JsonEvent;
@@ -64,12 +63,7 @@ class InvalidMessagesTest {
 
   @BeforeAll
   static void start() {
-    cluster =
-        TestCluster.start(
-            CASSANDRA,
-            KEYSPACES.empty(),
-            2,
-            "holdfast.event-store.reject-unreadable-messages = on");
+    cluster = TestCluster.start(CASSANDRA, KEYSPACES.empty(), 2, "");
     get(cluster.store(0).ready());
     get(cluster.store(1).ready());
     for (int node = 0; node < 2; node++) {
@@ -182,29 +176,6 @@ class InvalidMessagesTest {
   }
 
   @Test
-  void onlyWarnsOfJsonThatDoesNotFitItsClassByDefault() {
-    try (TestCluster lenient = TestCluster.start(CASSANDRA, KEYSPACES.empty(), 1, "");
-        LoggedWarnings log = new LoggedWarnings()) {
-      get(EventStore.of(lenient.node(0).system(), Counted.class).ready());
-      var stream = StreamActors.start(lenient.node(0).system()).entityRef("Order|17");
-      EventData malformed = event("a", "Counted", 1, "{");
-      get(
-          stream.<StreamReply.ToAppend>ask(
-              to -> new StreamCommand.Append(malformed, ExpectedVersion.any(), to),
-              Patience.LIMIT));
-      assertThat(log.containing("reject-unreadable-messages = on")).isEmpty();
-      for (String id : List.of("a", "b")) {
-        EventData event = event(id, "Counted", 1, "[]");
-        CompletionStage<StreamReply.ToAppend> reply =
-            stream.<StreamReply.ToAppend>ask(
-                to -> new StreamCommand.Append(event, ExpectedVersion.any(), to), Patience.LIMIT);
-        assertThat(get(reply)).isInstanceOf(StreamReply.Appended.class);
-      }
-      assertThat(log.containing("reject-unreadable-messages = on")).hasSize(1);
-    }
-  }
-
-  @Test
   void rejectsAContentTypeThatTheSerializerCannotRead() {
     var text = new SerializedPayload("text/plain", ByteString.fromString("{\"count\":2}"));
     assertRejected(new EventData("a", "Counted", text, null), ExpectedVersion.any(), "text/plain");
@@ -224,23 +195,43 @@ class InvalidMessagesTest {
   }
 
   @Test
-  void warnsOnceOfPersonalDataAndOfAConditionThatMissesFormerTypes(@TempDir Path folder)
-      throws IOException {
-    get(
-        EventStore.builder(cluster.node(0).system())
-            .serializer(JsonEventSerializer.of(Named.class))
-            .encryption(masterKey(folder), (type, payload) -> Optional.of("ann"))
-            .start()
-            .ready());
-    try (LoggedWarnings log = new LoggedWarnings()) {
-      for (int i = 0; i < 2; i++) {
-        assertAppended(
-            event("a", "Named", 1, "{\"name\":\"Ann\"}"),
-            ExpectedVersion.noneMatching(EventQuery.types("Counted"), 0));
-      }
-      assertThat(log.containing("'Named' that belongs to a subject")).hasSize(1);
-      assertThat(log.containing("Counted or Tallied")).hasSize(1);
+  void rejectsAnEventOfASubjectInPlaintext(@TempDir Path folder) throws IOException {
+    MasterKey key = masterKey(folder);
+    for (int node = 0; node < 2; node++) {
+      get(EventStore.of(cluster.node(node).system(), Named.class).ready());
+      get(
+          EventStore.builder(cluster.node(node).system())
+              .serializer(JsonEventSerializer.of(Named.class))
+              .encryption(
+                  key,
+                  (type, payload) ->
+                      type.equals("Unregistered")
+                          ? Optional.of("ann")
+                          // Throws for the events of other stores.
+                          : Optional.of(((Named) payload).name()).filter(name -> !name.isEmpty()))
+              .start()
+              .ready());
     }
+
+    for (String type : List.of("Named", "Unregistered")) {
+      assertRejected(
+          event("a", type, 1, "{\"name\":\"Ann\"}"), ExpectedVersion.any(), "belongs to a subject");
+    }
+    assertRejected(
+        event("a", "Named", 1, "{\"name\":null}"), ExpectedVersion.any(), "subject of event 'a'");
+    assertAppended(event("a", "Named", 1, "{\"name\":\"\"}"), ExpectedVersion.any());
+    assertAppended(event("a", "Counted", 1, "{\"count\":2}"), ExpectedVersion.any());
+    assertAppended(event("a", "{}"), ExpectedVersion.any());
+  }
+
+  @Test
+  void rejectsAConditionThatMissesFormerTypes() {
+    assertRejected(
+        event("a", "{}"),
+        ExpectedVersion.noneMatching(EventQuery.types("Counted"), 0),
+        "Counted or Tallied");
+    assertAppended(
+        event("a", "{}"), ExpectedVersion.noneMatching(EventQuery.types("Counted", "Tallied"), 0));
   }
 
   @Test

@@ -26,6 +26,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.it.fixtures.StateWriter;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.journal.Cleanup;
 import io.holdfast.journal.HoldfastHealthCheck;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.test.Patience;
@@ -42,20 +43,26 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.persistence.DeleteSnapshotsFailure;
 import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.SaveSnapshotFailure;
+import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.SnapshotProtocol;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.query.typed.EventEnvelope;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.RecoveryFailed;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterAll;
@@ -224,15 +231,22 @@ class SeveralStoresTest {
 
     private final String store;
     private final String snapshots;
+    private final CompletableFuture<?> answer;
 
-    private Teller(String id, String store, String snapshots) {
+    Teller(String id, String store, String snapshots, CompletableFuture<?> answer) {
       super(PersistenceId.ofUniqueId(id));
       this.store = store;
       this.snapshots = snapshots;
+      this.answer = answer;
     }
 
-    static Behavior<Tell> create(String id, String store, String snapshots) {
-      return new Teller(id, store, snapshots);
+    @Override
+    public SignalHandler<String> signalHandler() {
+      return newSignalHandlerBuilder()
+          .onSignal(
+              RecoveryFailed.class,
+              (state, failed) -> answer.completeExceptionally(failed.failure()))
+          .build();
     }
 
     @Override
@@ -276,13 +290,19 @@ class SeveralStoresTest {
   }
 
   private String tell(String id, String store, String snapshots, String text) {
+    return get(send(id, store, snapshots, text));
+  }
+
+  /** The state of a new actor after the text, or the failure of its recovery. */
+  private CompletionStage<String> send(String id, String store, String snapshots, String text) {
+    CompletableFuture<String> state = new CompletableFuture<>();
     ActorRef<Teller.Tell> teller =
         system.systemActorOf(
-            Teller.create(id, store, snapshots), "teller-" + store + "-" + text, Props.empty());
-    CompletionStage<String> state =
-        AskPattern.ask(
-            teller, replyTo -> new Teller.Tell(text, replyTo), Patience.LIMIT, system.scheduler());
-    return get(state);
+            new Teller(id, store, snapshots, state), "teller-" + store + "-" + text, Props.empty());
+    AskPattern.<Teller.Tell, String>ask(
+            teller, replyTo -> new Teller.Tell(text, replyTo), Patience.LIMIT, system.scheduler())
+        .thenAccept(state::complete);
+    return state;
   }
 
   private List<String> events(String store, String id) {
@@ -305,16 +325,50 @@ class SeveralStoresTest {
   }
 
   @Test
-  void reportAnActorThatRecoversFromTheSnapshotOfAnotherStore() {
+  void refuseAnActorTheSnapshotsOfAnotherStore() {
     HoldfastHealthCheck health = new HoldfastHealthCheck(system.classicSystem());
     tell("mixed", "holdfast", "x");
     await().until(() -> rows(keyspace1, "snapshots", "persistence_id = 'mixed'") == 1);
-    assertThat(tell("mixed", "holdfast", "y")).isEqualTo("xy");
-    assertThat(health.recentProblems()).doesNotContainKey("stores-differ");
 
-    tell("mixed", "tenant2", "holdfast", "z");
-    assertThat(health.recentProblems().get("stores-differ"))
-        .contains("'mixed'", "tenant2.snapshot-store");
+    assertThat(failure(send("mixed", "tenant2", "holdfast", "z"), IllegalStateException.class))
+        .hasMessageContainingAll(
+            "'mixed'", "tenant2.snapshot-store", "tenant2.recovery.accept-snapshots-of");
+    assertThat(health.recentProblems().get("stores-differ")).contains("'mixed'");
+    assertThat(tell("mixed", "holdfast", "y")).isEqualTo("xy");
+  }
+
+  /** Otherwise the other store's actor with that id would recover this actor's state. */
+  @Test
+  void letNoActorChangeTheSnapshotsOfAnotherStore() {
+    var classic = system.classicSystem();
+    var snapshots =
+        Persistence.get(classic).snapshotStoreFor("holdfast.snapshot-store", ConfigFactory.empty());
+    var journal = Persistence.get(classic).journalFor("tenant2.journal", ConfigFactory.empty());
+    TestKit actor = new TestKit(classic);
+    var latest = SnapshotSelectionCriteria.latest();
+    snapshots.tell(new SnapshotProtocol.LoadSnapshot("stray", latest, 9), actor.getRef());
+    actor.expectMsgClass(Patience.LIMIT, SnapshotProtocol.LoadSnapshotResult.class);
+    journal.tell(
+        new JournalProtocol.ReplayMessages(1, 9, 9, "stray", actor.getRef()), actor.getRef());
+    actor.expectMsgClass(Patience.LIMIT, JournalProtocol.RecoverySuccess.class);
+
+    snapshots.tell(
+        new SnapshotProtocol.SaveSnapshot(SnapshotMetadata.apply("stray", 1), "a"), actor.getRef());
+    assertThat(actor.expectMsgClass(Patience.LIMIT, SaveSnapshotFailure.class).cause())
+        .hasMessageContaining("tenant2.snapshot-store");
+    snapshots.tell(new SnapshotProtocol.DeleteSnapshots("stray", latest), actor.getRef());
+    assertThat(actor.expectMsgClass(Patience.LIMIT, DeleteSnapshotsFailure.class).cause())
+        .hasMessageContaining("tenant2.snapshot-store");
+    assertThat(rows(keyspace1, "snapshots", "persistence_id = 'stray'")).isZero();
+  }
+
+  @Test
+  void letAStoreAcceptTheSnapshotsOfAnother() {
+    tell("accepted", "unfed", "holdfast", "p");
+    await().until(() -> rows(keyspace1, "snapshots", "persistence_id = 'accepted'") == 1);
+    get(new Cleanup(system, "unfed").deleteAllEvents("accepted"));
+
+    assertThat(tell("accepted", "unfed", "holdfast", "q")).isEqualTo("pq");
   }
 
   @Test

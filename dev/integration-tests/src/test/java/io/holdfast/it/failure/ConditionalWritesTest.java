@@ -93,7 +93,7 @@ class ConditionalWritesTest {
                                 : Optional.empty()));
     store = cluster.store(0);
     get(store.ready());
-    actors = JournalSystem.start(CASSANDRA, keyspace, settings);
+    actors = JournalSystem.start(CASSANDRA, keyspace, TestConfig.PURGING + settings);
     other = JournalSystem.start(CASSANDRA, keyspace, "");
   }
 

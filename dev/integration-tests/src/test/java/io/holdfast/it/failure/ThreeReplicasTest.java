@@ -305,7 +305,7 @@ class ThreeReplicasTest {
 
   private JournalSystem journal(EmbeddedCassandra node, String keyspace, String settings) {
     return JournalSystem.start(
-        CASSANDRA, keyspace, OneNode.settings(node.contactPoint(), node.datacenter()) + settings);
+        CASSANDRA, keyspace, OneNode.settings(node.contactPoint(), node.datacenter()) + TestConfig.PURGING + settings);
   }
 
   private static Object askSnapshots(JournalSystem journal, Object request) throws Exception {

@@ -33,6 +33,7 @@ class UnfinishedDeletionTest {
 
   private static final String SETTINGS =
       """
+      holdfast.feed.keep-deleted-events = off
       holdfast.cassandra.partition-size = 4
       holdfast.journal.max-batch-size = 4
       """;

@@ -17,6 +17,7 @@ import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.JournalSystem.Part;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.StoredOwner;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.RecordedEvent;
@@ -52,7 +53,7 @@ class UnloggedBatchesTest {
   private record Node(CqlGate gate, JournalSystem journal) implements AutoCloseable {
     static Node start() {
       CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
-      return new Node(gate, JournalSystem.start(CASSANDRA, keyspace, gate.settings()));
+      return new Node(gate, JournalSystem.start(CASSANDRA, keyspace, TestConfig.PURGING + gate.settings()));
     }
 
     void dieAfter(CqlRequest request, String id, Runnable cause) throws InterruptedException {

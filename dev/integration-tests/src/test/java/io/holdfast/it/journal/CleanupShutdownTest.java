@@ -27,7 +27,6 @@ class CleanupShutdownTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
-  private static final String KEEP = "holdfast.feed.keep-deleted-events = forever\n";
 
   /** Far more ids than a cleanup can handle before the system has ended. */
   private static final int MANY = 200_000;
@@ -43,8 +42,7 @@ class CleanupShutdownTest {
         JournalSystem.start(
             CASSANDRA,
             keyspace,
-            KEEP
-                + """
+            """
                 holdfast.journal.circuit-breaker.call-timeout = 1 hour
                 holdfast.journal.recovery-event-timeout = 2 hours
                 pekko.coordinated-shutdown.run-by-actor-system-terminate = %s
@@ -60,14 +58,13 @@ class CleanupShutdownTest {
     running.forEach(stage -> failure(stage, JournalException.class));
     begin(cleanup, 1).forEach(stage -> failure(stage, JournalException.class));
 
-    try (JournalSystem node = JournalSystem.start(CASSANDRA, keyspace, KEEP)) {
+    try (JournalSystem node = JournalSystem.start(CASSANDRA, keyspace, "")) {
       begin(new Cleanup(node.system()), 1).forEach(stage -> get(stage));
       assertThat(run(node, "all")).isEqualTo(" at 2");
       assertThat(Diary.inFeed(node, "all")).isEmpty();
       assertThat(run(node, "before")).isEqualTo("ab at 2");
       assertThat(node.replay("events").events()).isEmpty();
-      // Each claim may have logged the batch again.
-      assertThat(Diary.inFeed(node, "events")).matches("(ab)+");
+      assertThat(Diary.inFeed(node, "events")).isEmpty();
     }
   }
 

@@ -11,7 +11,6 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
-import io.holdfast.it.fixtures.LoggedWarnings;
 import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.it.fixtures.WriterLogs;
@@ -25,13 +24,16 @@ import io.holdfast.journal.JournalException;
 import io.holdfast.metrics.HoldfastMetrics;
 import io.holdfast.testkit.CassandraExtension;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
@@ -45,13 +47,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Actors that save snapshots and delete events, in a store whose feed keeps deleted events. */
+/** Actors that save snapshots and delete events. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("store")
 class DeletingActorsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
+  private static final String ACCEPT = "holdfast.recovery.accept-deleted-events";
   private static final Save SAVE = new Save();
   private static final SaveUnreadable UNREADABLE = new SaveUnreadable(TestEvent.NEWER);
 
@@ -66,7 +69,7 @@ class DeletingActorsTest {
 
   @BeforeAll
   void start() {
-    node = JournalSystem.start(CASSANDRA, keyspace, "holdfast.feed.keep-deleted-events = forever");
+    node = JournalSystem.start(CASSANDRA, keyspace, "");
   }
 
   @AfterAll
@@ -76,21 +79,116 @@ class DeletingActorsTest {
 
   /** A backup that takes the snapshots before the events leaves the same rows. */
   @Test
-  void aRecoveryWarnsOfDeletedEventsAfterItsSnapshot() {
-    try (LoggedWarnings warnings = new LoggedWarnings()) {
-      Diary.run(node, "gap-covered", new Write("ab"), SAVE, new Write("cd"), new Delete(2));
-      Diary.run(node, "gap-unsaved", new Write("abcd"), new Delete(3));
-      Diary.run(node, "gap-open", new Write("ab"), SAVE, new Write("cd"), new Delete(3));
+  void aRecoveryFailsIfEventsAreDeletedBeyondItsSnapshot() {
+    run(node, "gap-open", new Write("ab"), SAVE, new Write("cd"), new Delete(3));
+    run(node, "gap-to-end", new Write("ab"), SAVE, new Write("c"), new Delete(3));
+    run(node, "gap-from-start", SAVE, new Write("abcd"), new Delete(3));
 
-      for (String id : List.of("gap-covered", "gap-unsaved", "gap-open", "gap-open")) {
-        Diary.run(node, id);
-      }
-
-      assertThat(warnings.containing("'gap-"))
-          .singleElement()
-          .asString()
-          .contains("'gap-open'", "snapshot at sequence number 2", "deleted up to 3");
+    for (String id : List.of("gap-open", "gap-to-end", "gap-from-start")) {
+      assertThatThrownBy(() -> run(node, id))
+          .hasMessageContainingAll(id, "deleted up to 3", ACCEPT);
     }
+  }
+
+  @Test
+  void aRecoveryFailsIfItSkipsTheSnapshotOfDeletedEvents() {
+    run(node, "skipped", new Write("a"), SAVE, new Write("b"), SAVE, new Write("c"), new Delete(2));
+
+    for (var criteria :
+        List.of(
+            SnapshotSelectionCriteria.none(),
+            SnapshotSelectionCriteria.create(1, Long.MAX_VALUE))) {
+      assertThatThrownBy(() -> Diary.open(node, "skipped", Recovery.create(criteria)))
+          .hasMessageContainingAll("deleted up to 2", ACCEPT);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aSnapshotIsOptionalOnlyIfNoEventIsDeleted() {
+    String optional = "holdfast.snapshot-store.snapshot-is-optional = on";
+    try (JournalSystem lenient = JournalSystem.start(CASSANDRA, keyspace, optional)) {
+      run(lenient, "optional", new Write("ab"), UNREADABLE, new Write("c"));
+      assertThat(run(lenient, "optional", new Delete(2))).isEqualTo("abc at 3");
+
+      assertThatThrownBy(() -> run(lenient, "optional"))
+          .hasMessageContainingAll("deleted up to 2", ACCEPT);
+    }
+  }
+
+  @Test
+  void recoversIfItNeedsNoDeletedEventOrHasNoSnapshot() {
+    run(node, "covered", new Write("ab"), SAVE, new Write("cd"), new Delete(2));
+    run(node, "unsaved", new Write("abcd"), new Delete(3));
+    run(node, "unneeded", new Write("ab"), SAVE, new Write("cd"), new Delete(3));
+
+    assertThat(run(node, "covered")).isEqualTo("abcd at 4");
+    assertThat(run(node, "unsaved")).isEqualTo("d at 4");
+    Recovery toSnapshot = Recovery.create(2);
+    assertThat(Diary.ask(Diary.open(node, "unneeded", toSnapshot), new Write(""))).startsWith("ab ");
+    assertThat(Diary.ask(Diary.open(node, "unneeded", Recovery.none()), new Write("e")))
+        .isEqualTo("e at 5");
+  }
+
+  /** An emptied stream skips a gap of a whole batch, as if its events were deleted. */
+  @Test
+  @Tag("slow")
+  void rejectedEventsDoNotCountAsDeleted() {
+    run(node, "rejected", new Write("a"), SAVE);
+    get(new Cleanup(node.system()).deleteAllEvents("rejected"));
+    node.replay("rejected");
+    String[] tooMany = Collections.nCopies(10_001, "x").toArray(String[]::new);
+
+    var written =
+        node.write(
+            JournalSystem.atomic("rejected", 2, tooMany),
+            JournalSystem.atomic(List.of(JournalSystem.event("rejected", 10_003, "b"))));
+
+    assertThat(written.stored()).containsExactly(10_003L);
+    assertThat(run(node, "rejected")).isEqualTo("ab at 10003");
+  }
+
+  /** The recovery page's way to abandon a damaged event. */
+  @Test
+  void anActorGoesOnAfterItsLossIsAccepted() {
+    List<String> ids = List.of("Lost|1", "lost-2", "lost-20");
+    for (String id : ids) {
+      run(node, id, new Write("ab"), SAVE, new Write("c"), new Write("d"));
+      awaitLog(id);
+      CASSANDRA
+          .session()
+          .execute(
+              "DELETE FROM %s.events WHERE persistence_id = ? AND partition_nr = 0 AND seq_nr = 3"
+                  .formatted(keyspace),
+              id);
+      get(new Cleanup(node.system()).deleteEventsTo(id, 3));
+    }
+
+    String accepted = ACCEPT + " = [\"Lost|*\", lost-2]";
+    try (JournalSystem accepting = JournalSystem.start(CASSANDRA, keyspace, accepted)) {
+      assertThat(run(accepting, "Lost|1", SAVE)).isEqualTo("abd at 4");
+      assertThat(run(accepting, "lost-2")).isEqualTo("abd at 4");
+      assertThatThrownBy(() -> run(accepting, "lost-20")).hasMessageContaining(ACCEPT);
+    }
+    assertThat(run(node, "Lost|1")).isEqualTo("abd at 4");
+    assertThat(inFeed(node, "Lost|1")).matches("d+"); // A claim may have logged it again.
+  }
+
+  @Test
+  void keepsNothingOfShardingOrAfterACleanup() {
+    String shard = "/sharding/CartShard/7";
+    Cleanup cleanup = new Cleanup(node.system());
+    run(node, shard, new Write("abc"), new Delete(2));
+    run(node, "purged-to", new Write("abc"), new Delete(1));
+    run(node, "purged-all", new Write("abc"), new Delete(1));
+    assertThat(rows("events", "purged-to")).isEqualTo(3);
+
+    get(cleanup.deleteEventsTo("purged-to", 2));
+    get(cleanup.deleteAllEvents("purged-all"));
+
+    assertThat(rows("events", shard)).isEqualTo(1);
+    assertThat(rows("events", "purged-to")).isEqualTo(1);
+    assertThat(rows("events", "purged-all")).isZero();
   }
 
   @Test
@@ -197,8 +295,6 @@ class DeletingActorsTest {
     assertThat(run(node, "old")).isEqualTo("abcd at 4");
     get(cleanup.deleteAllSnapshots("old"));
     assertThat(run(node, "old")).isEqualTo("cd at 4");
-    assertThat(inFeed(node, "old")).isEqualTo("abcd");
-    get(cleanup.eraseDeletedEvents("old"));
     assertThat(inFeed(node, "old")).isEqualTo("cd");
     Guide.assertStandsIn("guide/pekko.md", Housekeeping.class);
   }

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
+import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
@@ -39,20 +40,26 @@ final class Diary extends AbstractPersistentActor {
   record Delete(long toSequenceNr) {}
 
   private final String id;
+  private final Recovery recovery;
   private final CompletableFuture<String> recovered;
   private String state = "";
   private ActorRef asker = ActorRef.noSender();
 
-  private Diary(String id, CompletableFuture<String> recovered) {
+  private Diary(String id, Recovery recovery, CompletableFuture<String> recovered) {
     this.id = id;
+    this.recovery = recovery;
     this.recovered = recovered;
   }
 
   /** Starts an actor, or throws the failure of its recovery. */
   static ActorRef open(JournalSystem node, String id) {
+    return open(node, id, Recovery.create());
+  }
+
+  static ActorRef open(JournalSystem node, String id, Recovery recovery) {
     CompletableFuture<String> recovered = new CompletableFuture<>();
     ActorRef actor =
-        node.system().actorOf(Props.create(Diary.class, () -> new Diary(id, recovered)));
+        node.system().actorOf(Props.create(Diary.class, () -> new Diary(id, recovery, recovered)));
     get(recovered);
     return actor;
   }
@@ -89,6 +96,11 @@ final class Diary extends AbstractPersistentActor {
   @Override
   public String persistenceId() {
     return id;
+  }
+
+  @Override
+  public Recovery recovery() {
+    return recovery;
   }
 
   @Override

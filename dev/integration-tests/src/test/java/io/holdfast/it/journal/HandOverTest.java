@@ -10,6 +10,7 @@ import io.holdfast.it.fixtures.JournalSystem.Written;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.StoredHeader;
 import io.holdfast.it.fixtures.StoredOwner;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.Arrays;
@@ -30,7 +31,7 @@ class HandOverTest {
   private final String id = "actor-" + UUID.randomUUID();
 
   private JournalSystem start(String settings) {
-    return JournalSystem.start(CASSANDRA, KEYSPACE, settings);
+    return JournalSystem.start(CASSANDRA, KEYSPACE, TestConfig.PURGING + settings);
   }
 
   private Row stream() {

@@ -200,7 +200,7 @@ class JournalProtocolTest {
     for (long deleted : new long[] {1, 5, 6}) {
       String id = twelve();
       journal.deleteTo(id, deleted);
-      for (long from : new long[] {0, 5, 6, 13}) {
+      for (long from : new long[] {0, 1, deleted + 1, 8, 13}) {
         for (long to : new long[] {5, 6, ALL}) {
           for (long max : new long[] {1, ALL}) {
             Replayed replayed = journal.replay(id, from, to, max);

@@ -162,7 +162,11 @@ class KeptDeletionsExpiryTest {
       run(node, "a", new Write("ab"));
     }
     CASSANDRA.session().execute(setVersion, "8");
-    try (JournalSystem node = JournalSystem.start(CASSANDRA, keyspace, keep("forever"))) {
+    try (JournalSystem node = JournalSystem.start(CASSANDRA, keyspace, "")) {
+      run(node, "cleaned", new Write("ab"));
+      get(new Cleanup(node.system()).deleteEventsTo("cleaned", 1));
+      assertThat(run(node, "cleaned")).isEqualTo("b at 2");
+      run(node, "/sharding/CartCoordinator", new Write("ab"), new Delete(1));
       node.replay("a");
       assertThat(node.deletionFailure("a", 1))
           .hasMessageContainingAll("keep-deleted-events", "schema migrate");
@@ -172,6 +176,17 @@ class KeptDeletionsExpiryTest {
       node.deleteTo("a", 1);
       assertThat(run(node, "a")).isEqualTo("b at 2");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"holdfast.journal.feed = off", TestConfig.PURGING})
+  void keepsNothingWith(String setting) {
+    String keyspace = KEYSPACES.empty();
+    try (JournalSystem node = JournalSystem.start(CASSANDRA, keyspace, setting)) {
+      run(node, "a", new Write("abc"), new Delete(2));
+    }
+    assertThat(CASSANDRA.session().execute("SELECT * FROM %s.events".formatted(keyspace)).all())
+        .hasSize(1);
   }
 
   @Test

@@ -51,6 +51,7 @@ class PartitionBordersTest {
     String settings =
         """
         holdfast.cassandra.partition-size = %s
+        holdfast.feed.keep-deleted-events = off
         datastax-java-driver.basic.request.page-size = 2
         """
             .formatted(partitionSize);

@@ -52,6 +52,7 @@ class RandomHistoriesTest {
         keyspace,
         """
         holdfast.cassandra.partition-size = %s
+        holdfast.recovery.accept-deleted-events = ["*"]
         holdfast.advanced { page-size = 2, journal.max-remembered-streams = 2 }
         """
             .formatted(RandomHistory.PARTITION_SIZE));

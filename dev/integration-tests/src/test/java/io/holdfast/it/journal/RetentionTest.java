@@ -7,16 +7,21 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
+import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -64,7 +69,7 @@ class RetentionTest {
   }
 
   @Test
-  void recoversFromASnapshotAndTheEventsAfterIt() {
+  void recoversFromASnapshotAndLeavesAllEventsToALateReader() {
     String keyspace = KEYSPACES.empty();
     String settings =
         """
@@ -92,11 +97,19 @@ class RetentionTest {
         }
         long latest = next / EVENTS_TO_A_SNAPSHOT * EVENTS_TO_A_SNAPSHOT;
         long firstKept = latest - KEPT_SNAPSHOTS * EVENTS_TO_A_SNAPSHOT;
+        HoldfastReadJournal queries =
+            PersistenceQuery.get(kit.system())
+                .getReadJournalFor(HoldfastReadJournal.class, HoldfastReadJournal.IDENTIFIER);
         await()
             .untilAsserted(() -> {
               assertThat(count(keyspace, "snapshots")).isLessThanOrEqualTo(KEPT_SNAPSHOTS + 1);
-              assertThat(count(keyspace, "events WHERE seq_nr <= " + firstKept)).isZero();
+              var events = queries.currentEventsByPersistenceId(ID, 0, Long.MAX_VALUE);
+              assertThat(get(events.runWith(Sink.head(), kit.system())).sequenceNr())
+                  .isEqualTo(firstKept + 1);
             });
+        var feed = queries.<Long>currentEventsBySlices("", 0, 1023, Offset.noOffset());
+        List<Long> numbers = get(feed.map(one -> one.event()).runWith(Sink.seq(), kit.system()));
+        assertThat(numbers.stream().distinct().mapToLong(Long::longValue).sum()).isEqualTo(sum);
       } finally {
         kit.shutdownTestKit();
       }

@@ -142,6 +142,30 @@ class SnapshotStoreTest {
     return "actor-ü-" + UUID.randomUUID();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLastOfTwoSavesInFlightCounts(boolean deletesInBetween) {
+    for (int round = 0; round < 15; round++) {
+      String id = newId();
+      SnapshotMetadata at = SnapshotMetadata.apply(id, 7);
+      List<Object> requests = new ArrayList<>();
+      // The first one has chunks, and so takes longer.
+      requests.add(new SnapshotProtocol.SaveSnapshot(at, "first".repeat(CHUNK)));
+      if (deletesInBetween) {
+        requests.add(new SnapshotProtocol.DeleteSnapshot(at));
+      }
+      requests.add(new SnapshotProtocol.SaveSnapshot(at, "second"));
+      TestKit actor = new TestKit(system);
+      requests.forEach(request -> chunking.tell(request, actor.getRef()));
+
+      assertThat(actor.receiveN(requests.size(), Patience.LIMIT))
+          .hasOnlyElementsOfTypes(SaveSnapshotSuccess.class, DeleteSnapshotSuccess.class);
+      assertThat(latest(id).map(found -> found.snapshot().equals("second")))
+          .as("the second state, in round %s", round)
+          .contains(true);
+    }
+  }
+
   /** Snapshots "s-1" to "s-5" at 10, 20, …, 50, each of another millisecond. */
   private record Five(String id, List<SnapshotMetadata> saved) {
     long time(int number) {

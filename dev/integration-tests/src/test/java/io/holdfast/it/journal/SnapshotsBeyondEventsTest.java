@@ -13,6 +13,7 @@ import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.it.journal.ModelledActor.Observer;
 import io.holdfast.it.journal.ModelledActor.Recovered;
+import io.holdfast.journal.Cleanup;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
@@ -186,9 +187,10 @@ class SnapshotsBeyondEventsTest {
     one.store(id, 1, "a");
     Written refused = one.write(JournalSystem.atomic(id, 1_000_000_000, "b"));
     refused.assertUnavailable();
-    assertThat(refused.failure()).hasMessageContainingAll("10,000,000", "deleteMessages");
+    assertThat(refused.failure()).hasMessageContainingAll("10,000,000", "Cleanup.deleteAllEvents");
 
-    one.deleteTo(id, 1);
+    get(new Cleanup(one.system()).deleteAllEvents(id));
+    one.replay(id);
     one.store(id, 1_000_000_000, "b");
     assertThat(other.replay(id).sequenceNrs()).containsExactly(1_000_000_000L);
     assertQueriesAndFeedHave(1_000_000_000L);

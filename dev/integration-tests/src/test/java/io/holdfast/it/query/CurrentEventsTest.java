@@ -58,6 +58,7 @@ class CurrentEventsTest {
 
   private static final String SETTINGS =
       """
+      holdfast.feed.keep-deleted-events = off
       holdfast.cassandra.partition-size = 4
       holdfast.journal.max-batch-size = 4
       holdfast { advanced.page-size = 3, query.settle-timeout = 500 ms }

@@ -77,6 +77,7 @@ class DamagedEventsTest {
 
   private static final String SETTINGS =
       """
+      holdfast.feed.keep-deleted-events = off
       holdfast.cassandra.partition-size = 4
       holdfast.journal.max-batch-size = 4
       holdfast.feed.copies = off

@@ -16,6 +16,7 @@ import io.holdfast.internal.fence.Decision;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.it.fixtures.WriterLogs;
 import io.holdfast.metrics.HoldfastMetrics;
@@ -57,7 +58,7 @@ class EventCopiesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
-  private static final String SETTINGS = "holdfast.cassandra.partition-size = 10\n";
+  private static final String SETTINGS = TestConfig.PURGING + "holdfast.cassandra.partition-size = 10\n";
 
   private final String keyspace = KEYSPACES.empty();
   private final MeterRegistry meters = new SimpleMeterRegistry();

@@ -63,6 +63,7 @@ class FeedTest {
 
   private static final String SETTINGS =
       """
+      holdfast.feed.keep-deleted-events = off
       holdfast.cassandra.partition-size = 10
       holdfast.journal.max-batch-size = 10
       holdfast.feed.settle-timeout = 2 s

@@ -54,6 +54,7 @@ class StreamsFirstTest {
 
   private static final String SETTINGS =
       """
+      holdfast.feed.keep-deleted-events = off
       holdfast.cassandra.partition-size = 100
       holdfast.journal.max-batch-size = 100
       """;

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.fixtures.Tombstones;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.testkit.CassandraExtension;
@@ -65,7 +66,7 @@ class ManyDeletedEventsTest {
   @Test
   void oneDeletionTakesThePlaceOfTheOnesBefore() {
     int deletions = 6;
-    try (JournalSystem journal = JournalSystem.start(CASSANDRA, keyspace, "")) {
+    try (JournalSystem journal = JournalSystem.start(CASSANDRA, keyspace, TestConfig.PURGING)) {
       journal.store("a", 1, "1", "2", "3", "4", "5", "6", "7");
       for (int i = 1; i <= deletions; i++) {
         long second = Instant.now().getEpochSecond();

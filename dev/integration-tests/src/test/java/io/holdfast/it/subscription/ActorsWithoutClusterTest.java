@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.ActorEvents;
 import io.holdfast.eventstore.EventSearch;
 import io.holdfast.eventstore.subscription.DurableSubscription;
@@ -18,7 +19,6 @@ import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.subscription.Cart.CartEvent;
 import io.holdfast.it.subscription.Cart.CheckedOut;
 import io.holdfast.it.subscription.Cart.ItemAdded;
-import io.holdfast.journal.Cleanup;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Instant;
@@ -27,6 +27,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.DeleteMessagesSuccess;
+import org.apache.pekko.persistence.JournalProtocol;
+import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,7 +46,7 @@ class ActorsWithoutClusterTest {
   private static final String SETTINGS =
       Cart.SETTINGS
           + """
-          shop = ${holdfast} { subscription.max-attempts = 2, feed.keep-deleted-events = 7 days }
+          shop = ${holdfast} { subscription.max-attempts = 2 }
           shop.journal.max-batch-bytes = 16 KiB # Less than the event store's limits.
           pekko.persistence.journal.plugin = "shop.journal"
           """;
@@ -96,7 +100,11 @@ class ActorsWithoutClusterTest {
       await().until(() -> get(subscription.parked()).size() == 2);
       List<ParkedEvent> parked = get(subscription.parked());
       assertThat(parked.get(0).error()).contains("unknown item rarity");
-      get(new Cleanup(system.classicSystem(), "shop").deleteEventsTo("Cart|1", 2));
+      TestKit actor = new TestKit(system.classicSystem());
+      Persistence.get(system.classicSystem())
+          .journalFor("shop.journal", ConfigFactory.empty())
+          .tell(new JournalProtocol.DeleteMessagesTo("Cart|1", 2, actor.getRef()), actor.getRef());
+      assertThat(actor.receiveOne(Patience.LIMIT)).isInstanceOf(DeleteMessagesSuccess.class);
     });
     assertThat(handled).containsExactly(new ItemAdded("a"));
 

@@ -186,8 +186,7 @@ class ImportTest {
             "pekko.persistence.cassandra.session-provider",
             "pekko.persistence.cassandra.service-discovery",
             "pekko.persistence.cassandra.datastax-java-driver-config",
-            "pekko.persistence.cassandra.journal.event-adapters",
-            "holdfast.feed.keep-deleted-events");
+            "pekko.persistence.cassandra.journal.event-adapters");
     assertThat(dry.out())
         .contains("SessionSetup", "holdfast.journal.event-adapters", "Expect a stop of")
         .doesNotContain("secret");

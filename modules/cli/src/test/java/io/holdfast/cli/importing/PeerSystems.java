@@ -43,7 +43,8 @@ final class PeerSystems {
               recovery-event-timeout = 180 s
             }
             holdfast.cassandra { keyspace = "%4$s", connect.timeout = 60 s }
-            holdfast.feed.keep-deleted-events = 7 days
+            # Some histories delete events beyond their snapshots, which the old plugin allows.
+            holdfast.recovery.accept-deleted-events = ["*"]
             holdfast {
               journal { circuit-breaker.call-timeout = 150 s, recovery-event-timeout = 180 s }
               snapshot-store.circuit-breaker.call-timeout = 150 s

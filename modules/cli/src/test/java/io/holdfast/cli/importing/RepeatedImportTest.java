@@ -213,4 +213,21 @@ class RepeatedImportTest {
         .isIn(ExitCode.FINE, ExitCode.NEGATIVE);
     return result.json();
   }
+
+  /** A recovery would fail if those numbers counted as deleted. */
+  @Test
+  void fillsAKeptGapAfterASnapshot() throws Exception {
+    old.events("late", 0, 8, 9, "a");
+    old.deleteTo("late", 2);
+    old.snapshot("late", 4, 1);
+
+    assertThat(findings(run("--gaps", "keep"))).containsExactly("note gap late 3");
+
+    try (KeyspaceReader keyspace = tool.open();
+        LocalNode node = LocalNode.start(keyspace)) {
+      assertThat(node.settled("late").deletedTo()).isEqualTo(4);
+      assertThat(node.settled("late").sequenceNr()).isEqualTo(9);
+    }
+    assertThat(findings(run("--verify"))).allMatch(finding -> finding.startsWith("note"));
+  }
 }

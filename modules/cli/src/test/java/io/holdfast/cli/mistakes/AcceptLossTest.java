@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.cli.Application;
+import io.holdfast.cli.Diary;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.eventstore.AppendBatchInput;
@@ -141,6 +142,29 @@ class AcceptLossTest {
 
       scene.run(0, "stream accept-loss Account|1 -y --save-to " + folder);
       scene.run(0, many + "/after --prefix Account|");
+    }
+  }
+
+  @Test
+  void anActorContinuesFromItsSnapshotAfterItHasLostItsRowAndEvents(@TempDir Path folder)
+      throws Exception {
+    try (TcpRelay relay = TcpRelay.start(CASSANDRA.contactPoint(), TcpRelay.Connection::plain);
+        Application node = scene.startBehind(relay)) {
+      var diary = Diary.open(node.system().classicSystem(), "diary");
+      Diary.ask(diary, new Diary.Write(2));
+      Diary.ask(diary, new Diary.Save(1));
+      Diary.ask(diary, new Diary.Write(3));
+      scene.execute("DELETE FROM KS.streams WHERE persistence_id = 'diary'");
+      scene.execute("DELETE FROM KS.events WHERE persistence_id = 'diary' AND partition_nr = 0");
+      relay.cut();
+      await().until(() -> scene.isRefused(node, "diary") && scene.hasRecordedLoss());
+    }
+
+    scene.run(0, "stream accept-loss diary -y --save-to " + folder);
+
+    try (Application node = scene.start()) {
+      var diary = Diary.open(node.system().classicSystem(), "diary");
+      assertThat(Diary.ask(diary, new Diary.Write(1))).isEqualTo(6);
     }
   }
 

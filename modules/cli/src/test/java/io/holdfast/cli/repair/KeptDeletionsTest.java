@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The tool on a keyspace whose feed keeps the events that actors delete. */
-@Tag("exhaustive")
+@Tag("slow")
+@Tag("cli")
 class KeptDeletionsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
