@@ -69,6 +69,7 @@ class ReferenceConfigTest {
     read("io.holdfast.internal.feed.common.FeedSettings", Section.of(root, "holdfast"));
     read("io.holdfast.internal.feed.summary.SummarySettings", Section.of(root, "holdfast"));
     read("io.holdfast.internal.journal.HealthCheckSettings", root);
+    read("io.holdfast.internal.journal.RecoverySettings", Section.of(root, "holdfast"));
     read("io.holdfast.internal.journal.DeletionSettings", Section.of(root, "holdfast"));
     read(
         "io.holdfast.internal.subscription.node.SubscriptionSettings",

@@ -24,7 +24,11 @@ import org.apache.pekko.persistence.SnapshotMetadata;
  * running actor fails; but that actor could still save a snapshot. Sequence numbers and revisions
  * are never used again, and the id stays listed.
  *
- * <p>An id of the event store's streams is not refused: that stream's events are deleted, too.
+ * <p>A cleanup purges events: they also leave the feed, so a reader that is behind misses them.
+ *
+ * <p>If {@code deleteAll}, {@code deleteAllEvents} or {@code deleteEventsTo} gets the id of one of
+ * the event store's streams, its stage fails with an {@link IllegalArgumentException}, and nothing
+ * is deleted.
  *
  * <p>The ids of a list are handled in order, up to the first failure. A stage fails with a {@link
  * JournalException} that names the id; part of the work may already be done, and a retry completes
@@ -61,16 +65,16 @@ public final class Cleanup {
 
   /** Runs {@link #deleteAll(String)} for each id. */
   public CompletionStage<Done> deleteAll(List<String> persistenceIds) {
-    return forEach(
+    return forEachActor(
         persistenceIds,
         id ->
             steps
-                .purgeAllEvents(id)
+                .purgeEvents(id, Long.MAX_VALUE)
                 .thenCompose(done -> steps.deleteSnapshots(id, Long.MAX_VALUE))
                 .thenCompose(done -> steps.deleteState(id)));
   }
 
-  /** Deletes all events. The feed keeps them according to {@code feed.keep-deleted-events}. */
+  /** Deletes all events. */
   public CompletionStage<Done> deleteAllEvents(String persistenceId) {
     return deleteAllEvents(List.of(persistenceId));
   }
@@ -80,7 +84,7 @@ public final class Cleanup {
     return deleteEventsTo(persistenceIds, Long.MAX_VALUE);
   }
 
-  /** Deletes the events up to a sequence number, inclusive, as {@code deleteMessages} does. */
+  /** Deletes the events up to a sequence number, inclusive. */
   public CompletionStage<Done> deleteEventsTo(String persistenceId, long toSequenceNr) {
     return deleteEventsTo(List.of(persistenceId), toSequenceNr);
   }
@@ -88,7 +92,7 @@ public final class Cleanup {
   /** Runs {@link #deleteEventsTo(String, long)} for each id. */
   public CompletionStage<Done> deleteEventsTo(List<String> persistenceIds, long toSequenceNr) {
     checkAtLeast("toSequenceNr", toSequenceNr, 0);
-    return forEach(persistenceIds, id -> steps.deleteEvents(id, toSequenceNr));
+    return forEachActor(persistenceIds, id -> steps.purgeEvents(id, toSequenceNr));
   }
 
   /** Purges the deleted events that the feed keeps: removes their rows. It erases no subject. */
@@ -153,7 +157,7 @@ public final class Cleanup {
                 .thenCompose(oldest ->
                     oldest.isEmpty()
                         ? completedFuture(null)
-                        : steps.deleteEvents(id, oldest.get().sequenceNr())));
+                        : steps.purgeEvents(id, oldest.get().sequenceNr())));
   }
 
   /** Deletes all but the latest snapshots, and no events. Returns the oldest one that remains. */
@@ -176,6 +180,24 @@ public final class Cleanup {
       throw new IllegalArgumentException(
           "%s = %s: must be %s or above".formatted(name, value, least));
     }
+  }
+
+  /** Checks all ids before the first step. */
+  private CompletionStage<Done> forEachActor(
+      List<String> persistenceIds, Function<String, CompletionStage<Void>> step) {
+    List<String> ids = List.copyOf(persistenceIds);
+    ids.forEach(PersistenceIds::check);
+    return Stages.unwrapped(
+        Stages.oneByOne(ids, this::requireActor).thenCompose(checked -> forEach(ids, step)));
+  }
+
+  private CompletionStage<Void> requireActor(String id) {
+    return run(id, steps::isEventStoreStream)
+        .thenAccept(isStream -> {
+          if (isStream) {
+            throw CleanupSteps.refusalOfStream(id);
+          }
+        });
   }
 
   private CompletionStage<Done> forEach(

@@ -24,10 +24,12 @@ import scala.runtime.BoxedUnit;
  * configure it, do not call it.
  *
  * <p>A snapshot of any size is visible as a whole or not at all. It replaces all other snapshots at
- * the same sequence number. Snapshots need no fencing: a snapshot is based only on events that its
- * actor has recovered or persisted, and these can no longer change. So the snapshots of two actors
- * at the same sequence number are based on the same events. A rejected event is no exception: the
- * journal fills its sequence number before the actor is told about the rejection.
+ * the same sequence number, and an actor's saves and deletions take effect in their order.
+ *
+ * <p>Snapshots need no fencing: a snapshot is based only on events that its actor has recovered or
+ * persisted, and these can no longer change. So the snapshots of two actors at the same sequence
+ * number are based on the same events. A rejected event is no exception: the journal fills its
+ * sequence number before the actor is told about the rejection.
  */
 public final class HoldfastSnapshotStore extends SnapshotStore implements Pekko2Plugin.Snapshots {
   /** Set instead of the requests if the settings are wrong. */
@@ -97,6 +99,7 @@ public final class HoldfastSnapshotStore extends SnapshotStore implements Pekko2
   @Override
   public PluginFuture<Void> doDeleteAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
-    return PluginFuture.of(requests().delete(persistenceId, criteria));
+    return PluginFuture.of(
+        requests().unlessRefused(sender(), () -> requests().delete(persistenceId, criteria)));
   }
 }

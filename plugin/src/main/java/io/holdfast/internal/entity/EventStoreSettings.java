@@ -48,8 +48,7 @@ public record EventStoreSettings(
     Duration readTimeout,
     Duration keyCacheTime,
     Duration journalTimeout,
-    boolean failsOver,
-    boolean rejectsUnreadableMessages) {
+    boolean failsOver) {
   /** Room in a message for paths, field names and the sharding envelope, which are not counted. */
   private static final int MESSAGE_OVERHEAD = 16 << 10;
 
@@ -104,8 +103,7 @@ public record EventStoreSettings(
         section.positiveTime("read-timeout"),
         section.positiveTime("key-cache-time"),
         /* journalTimeout= */ journal.positiveTime("circuit-breaker.call-timeout").plusSeconds(5),
-        section.flag("failover"),
-        section.flag("reject-unreadable-messages"));
+        section.flag("failover"));
   }
 
   private static String journalPath(Config root, String store, Section section) {

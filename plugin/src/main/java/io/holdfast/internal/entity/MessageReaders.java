@@ -11,8 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +34,11 @@ public final class MessageReaders {
     /** Why it cannot read an event that it knows. */
     Optional<String> problem(EventData event);
 
-    /** Warns if the condition means more to its store than to a stream. */
-    void examine(ExpectedVersion condition);
+    /** Why its store would not append the event in plaintext. It need not know the event. */
+    Optional<String> leak(EventData event);
+
+    /** Why the condition means more to its store than to a stream. */
+    Optional<String> mismatch(ExpectedVersion condition);
   }
 
   @GuardedBy("this")
@@ -50,12 +52,8 @@ public final class MessageReaders {
 
   private volatile List<Reader> readers = List.of();
 
-  private final Set<String> reportedTypes = ConcurrentHashMap.newKeySet();
-  private final EventStoreSettings settings;
 
-  MessageReaders(EventStoreSettings settings) {
-    this.settings = settings;
-  }
+  MessageReaders() {}
 
   public synchronized void add(EventSerializer serializer, Reader reader) {
     serializer.payloadClasses().forEach(this::warnIfAmbiguous);
@@ -77,31 +75,29 @@ public final class MessageReaders {
 
   /** The reason to reject an append, if any. */
   Optional<String> check(List<EventData> events, ExpectedVersion condition) {
-    readers.forEach(reader -> reader.examine(condition));
-    for (EventData event : events) {
-      Optional<String> problem = problem(event);
-      if (problem.isPresent() && settings.rejectsUnreadableMessages()) {
-        return problem;
-      } else if (problem.isPresent() && reportedTypes.add(event.type())) {
-        LOG.warn(
-            "A message appends an event at which this node's reads and subscriptions will fail: {}. To reject such messages, set {}.event-store.reject-unreadable-messages = on",
-            problem.get(),
-            settings.store());
-      }
-    }
-    return Optional.empty();
+    return first(readers, reader -> reader.mismatch(condition))
+        .or(() -> first(events, this::problem));
   }
 
+  /** Any store can append an event of a type that none knows, so then all judge its subject. */
   private Optional<String> problem(EventData event) {
+    List<Reader> knowing = readers.stream().filter(reader -> reader.knows(event)).toList();
+    return unreadable(knowing, event)
+        .or(() -> first(knowing.isEmpty() ? readers : knowing, reader -> reader.leak(event)));
+  }
+
+  private static Optional<String> unreadable(List<Reader> knowing, EventData event) {
     Optional<String> problem = Optional.empty();
-    for (Reader reader : readers) {
-      if (reader.knows(event)) {
-        problem = reader.problem(event);
-        if (problem.isEmpty()) {
-          break;
-        }
+    for (Reader reader : knowing) {
+      problem = reader.problem(event);
+      if (problem.isEmpty()) {
+        break;
       }
     }
     return problem;
+  }
+
+  private static <T> Optional<String> first(List<T> items, Function<T, Optional<String>> problem) {
+    return items.stream().map(problem).flatMap(Optional::stream).findFirst();
   }
 }

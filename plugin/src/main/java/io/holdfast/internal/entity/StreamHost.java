@@ -127,7 +127,7 @@ public final class StreamHost {
     this.typeKey = EntityTypeKey.create(StreamCommand.class, settings.entityType());
     this.sharding = ClusterSharding.get(system);
     ActorRef region = startRegion(environment);
-    this.messageReaders = new MessageReaders(settings);
+    this.messageReaders = new MessageReaders();
     this.gate = MessageGate.before(region, system, agreement, settings.limits(), messageReaders);
     Handoffs handoffs = new Handoffs(failover, region);
     this.calls = newQueue();

@@ -10,31 +10,20 @@ import io.holdfast.internal.serialization.SubjectPayloads;
 import io.holdfast.internal.serialization.WithheldFailures;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.EventSerializer;
-import io.holdfast.serialization.SerializationException;
 import io.holdfast.serialization.TypeChange;
 import io.holdfast.serialization.TypedPayload;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks a message to a stream with a store's serializer. Thread-safe. */
 final class MessageChecks implements MessageReaders.Reader {
-  private static final Logger LOG = LoggerFactory.getLogger(MessageChecks.class);
-
   private final EventSerializer serializer;
   private final List<TypeChange> changes;
 
   /** The highest schema version of each type that has a class or an upcaster. */
   private final Map<String, Integer> versions;
-
-  private final Set<String> unencryptedTypes = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean hasWarnedOfCondition = new AtomicBoolean();
 
   MessageChecks(EventSerializer serializer) {
     this.serializer = serializer;
@@ -55,8 +44,7 @@ final class MessageChecks implements MessageReaders.Reader {
   @Override
   public Optional<String> problem(EventData event) {
     try {
-      ErrorsAsExceptions.call(() -> serializer.deserialize(event.type(), event.payload()))
-          .forEach(this::warnIfPersonal);
+      read(event);
       return Optional.empty();
     } catch (Exception e) { // a serializer may throw any exception
       return Optional.of(
@@ -70,33 +58,48 @@ final class MessageChecks implements MessageReaders.Reader {
     }
   }
 
-  private void warnIfPersonal(TypedPayload read) {
-    if (hasSubject(read) && unencryptedTypes.add(read.type())) {
-      LOG.warn(
-          "A message appends an event of type '{}' that belongs to a subject. It is stored without the subject's key, so an erasure will miss it; append it with the EventStore",
-          read.type());
-    }
+  private List<TypedPayload> read(EventData event) throws Exception {
+    return ErrorsAsExceptions.call(() -> serializer.deserialize(event.type(), event.payload()));
   }
 
-  private boolean hasSubject(TypedPayload read) {
+  @Override
+  public Optional<String> leak(EventData event) {
+    if (!(serializer instanceof WithholdingSerializer subjects)
+        || SubjectPayloads.subjectOf(event.payload()) != null) {
+      return Optional.empty();
+    }
+    List<TypedPayload> parts;
     try {
-      return serializer instanceof WithholdingSerializer subjects
-          && subjects.subjectOf(read.type(), read.payload()).isPresent();
-    } catch (SerializationException undetermined) {
-      return false; // The event is readable all the same.
+      parts = read(event);
+    } catch (Exception unreadable) { // It is of a newer program, or of another store's class.
+      return Optional.empty();
+    }
+    try {
+      return parts.stream()
+          .filter(part -> subjects.subjectOf(part.type(), part.payload()).isPresent())
+          .findAny()
+          .map(_ ->
+              "event '%s' of type '%s' belongs to a subject, and a message would store it unencrypted; append it with the EventStore"
+                  .formatted(event.id(), event.type()));
+    } catch (RuntimeException e) { // The function need not expect the types of other stores.
+      return knows(event)
+          ? Optional.of(
+              "the subject of event '%s' of type '%s' could not be found: %s; correct the event, or the function that was passed to encryption"
+                  .formatted(event.id(), event.type(), WithheldFailures.describe(e)))
+          : Optional.empty();
     }
   }
 
   @Override
-  public void examine(ExpectedVersion condition) {
-    if (condition instanceof ExpectedVersion.NoneMatching none && !hasWarnedOfCondition.get()) {
-      TypeSelection types = new TypeSelection(changes, none.query());
-      if (types.isWider() && hasWarnedOfCondition.compareAndSet(false, true)) {
-        LOG.warn(
-            "A message's condition excludes events {}, but a stream compares only stored types, and misses those that an upcaster converts. Exclude events {}, or append with the EventStore",
-            none.query(),
-            types.stored());
-      }
+  public Optional<String> mismatch(ExpectedVersion condition) {
+    if (!(condition instanceof ExpectedVersion.NoneMatching none)) {
+      return Optional.empty();
     }
+    TypeSelection types = new TypeSelection(changes, none.query());
+    return types.isWider()
+        ? Optional.of(
+            "the condition excludes events %s, but a stream compares only stored types, and would miss those that an upcaster converts; exclude events %s, or append with the EventStore"
+                .formatted(none.query(), types.stored()))
+        : Optional.empty();
   }
 }

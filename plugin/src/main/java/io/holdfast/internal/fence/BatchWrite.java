@@ -148,7 +148,7 @@ final class BatchWrite<R> {
       String why =
           String.format(
               Locale.ROOT,
-              "at most %,d sequence numbers may be missing between two events. If a snapshot has the state, delete the earlier events first (deleteMessages)",
+              "at most %,d sequence numbers may be missing between two events. If a snapshot has the state, delete the earlier events first (Cleanup.deleteAllEvents)",
               MAX_GAP);
       return misplaced(stream, batch, why);
     }

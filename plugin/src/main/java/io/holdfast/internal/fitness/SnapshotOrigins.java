@@ -2,85 +2,66 @@
 package io.holdfast.internal.fitness;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.metrics.Measurements;
-import io.holdfast.internal.metrics.Problem;
-import io.holdfast.internal.pekko.ReplayRequest;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.Set;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Tells the journal which snapshot a recovering actor has loaded. Reports an actor that recovers
- * from the snapshot of one store and the events of another. That recovery goes on, because it is
- * correct if the stores share no ids. Thread-safe.
+ * Connects the snapshot stores and the journals of an actor system. A journal learns which snapshot
+ * a recovering actor has loaded, and a snapshot store which actors must not change it. Thread-safe.
  */
 public final class SnapshotOrigins implements Extension {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotOrigins.class);
   private static final AbstractExtensionId<SnapshotOrigins> ID =
       new AbstractExtensionId<>() {
         @Override
         public SnapshotOrigins createExtension(ExtendedActorSystem system) {
-          return new SnapshotOrigins(Measurements.get(system));
+          return new SnapshotOrigins();
         }
       };
 
-  private record Origin(String store, OptionalLong latest) {}
+  /**
+   * The answer of a store to an actor's request for a snapshot.
+   *
+   * @param isFound whether the actor has got a snapshot
+   * @param isLatest whether it has asked for its latest snapshot, and the load has not failed
+   */
+  public record Load(String store, boolean isFound, boolean isLatest) {}
 
-  private final Measurements measurements;
-
-  /** The store that each recovering actor has asked for a snapshot. Some never ask a journal. */
+  /** The loads of recovering actors. Some never ask a journal. */
   @GuardedBy("this")
-  private final Map<ActorRef, Origin> origins = new WeakHashMap<>();
+  private final Map<ActorRef, Load> loads = new WeakHashMap<>();
 
   @GuardedBy("this")
-  private final Set<String> loggedStores = new HashSet<>();
+  private final Map<ActorRef, String> refusals = new WeakHashMap<>();
 
-  private SnapshotOrigins(Measurements measurements) {
-    this.measurements = measurements;
-  }
+  private SnapshotOrigins() {}
 
   public static SnapshotOrigins of(ActorSystem system) {
     return ID.get(system);
   }
 
-  /**
-   * Records the answer to an actor's request for a snapshot.
-   *
-   * @param latest if the actor has asked for its latest snapshot and has an answer, the snapshot's
-   *     sequence number, or 0 for none
-   */
-  public synchronized void onLoad(ActorRef actor, String store, OptionalLong latest) {
-    origins.put(actor, new Origin(store, latest));
+  public synchronized void onLoad(ActorRef actor, Load load) {
+    loads.put(actor, load);
+    refusals.remove(actor);
   }
 
-  /** Returns the {@code latest} of the actor's {@linkplain #onLoad load} from the same store. */
-  public synchronized OptionalLong onReplay(ReplayRequest replay, String store) {
-    Origin origin = origins.remove(replay.actor());
-    if (origin == null) {
-      return OptionalLong.empty();
-    }
-    if (origin.store().equals(store)) {
-      return origin.latest();
-    }
-    boolean hasSnapshot = replay.fromSequenceNr() > 1;
-    if (hasSnapshot) {
-      String text =
-          "Persistent actor '%s' recovers from a snapshot of store '%s' and the events of store '%s'. If both stores have this id, it gets another actor's state and skips its own events. Unless this is intended, return \"%s.snapshot-store\" from its snapshotPluginId()"
-              .formatted(replay.persistenceId(), origin.store(), store, store);
-      measurements.report(Problem.STORES_DIFFER, text);
-      if (loggedStores.add(store)) {
-        LOG.warn(text);
-      }
-    }
-    return OptionalLong.empty();
+  /** Removes the actor's load. Empty if it has asked no snapshot store of Holdfast on this node. */
+  public synchronized Optional<Load> takeLoad(ActorRef actor) {
+    return Optional.ofNullable(loads.remove(actor));
+  }
+
+  /** Keeps the actor from saving and deleting snapshots until its next recovery. */
+  public synchronized void refuseChanges(ActorRef actor, String reason) {
+    refusals.put(actor, reason);
+  }
+
+  /** The reason why the actor must not save or delete snapshots, if any. */
+  public synchronized Optional<String> refusal(ActorRef actor) {
+    return Optional.ofNullable(refusals.get(actor));
   }
 }

@@ -19,25 +19,30 @@ import java.util.function.Supplier;
 /**
  * Deletes the events of persistent actors. Thread-safe.
  *
- * <p>An actor may delete events that readers of the feed still need. So with {@code
- * feed.keep-deleted-events}, a deletion is at first only kept in the stream's properties, such as
+ * <p>An actor may delete events that readers of the feed still need. So unless {@code
+ * feed.keep-deleted-events} is off, a deletion is at first only kept in the stream's properties, such as
  * "up to event 40, at noon" ({@link KeptDeletions}). That hides the events from the actor. Later
  * they are <em>purged</em>: their rows go, and then the kept deletion.
  *
+ * @param hasFeed whether the store has a feed
  * @param own remembers this node's streams that have kept deletions, for their later purge
  * @param temporaryWriters creates writers that nobody else uses
  */
 public record ActorDeletions(
     CassandraStorage storage,
     DeletionSettings settings,
+    boolean hasFeed,
     Clocks clocks,
     OwnDeletions own,
     Supplier<Writer<EventRow>> temporaryWriters) {
   private static final long PURGE_NOTHING = 0; // A Writer.Change removes rows up to this number.
 
+  /** The beginning of the ids under which Cluster Sharding stores its shards and entities. */
+  private static final String SHARDING = "/sharding/";
+
   /** Deletes events, and purges them unless the feed keeps them. */
   public CompletionStage<Void> delete(Writer<?> owner, String persistenceId, long toSequenceNr) {
-    return settings.keeps()
+    return settings.keeps() && hasFeed && !persistenceId.startsWith(SHARDING)
         ? owner
             .change(persistenceId, stream -> keepDeletion(stream, toSequenceNr))
             .thenAccept(changed -> own.remember(persistenceId, changed))

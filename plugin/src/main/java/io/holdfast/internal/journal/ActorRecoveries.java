@@ -12,30 +12,23 @@ import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.cassandra.memory.ReadAhead;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
-import io.holdfast.internal.errors.OnceEach;
-import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.RecoveredStream;
-import io.holdfast.internal.fitness.SnapshotOrigins;
+import io.holdfast.internal.fitness.SnapshotOrigins.Load;
 import io.holdfast.internal.journal.EventReplay.Receiver;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.TimedOperation;
 import io.holdfast.internal.pekko.ReplayRequest;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.persistence.PersistentRepr;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recovers the streams of persistent actors, and replays their events. Deleted events that are
  * still kept for the feed are hidden by {@link KeptDeletions#applyTo}. Thread-safe.
- *
- * @param latestSnapshots see {@link SnapshotOrigins#onReplay}
- * @param gaps the ids whose gap after a snapshot has been logged
  */
 public record ActorRecoveries(
     CassandraStorage storage,
@@ -44,21 +37,24 @@ public record ActorRecoveries(
     OwnDeletions deletions,
     EventReplay events,
     OutageBreaker breaker,
-    Function<ReplayRequest, OptionalLong> latestSnapshots,
-    Measurements measurements,
-    OnceEach gaps) {
-  private static final Logger LOG = LoggerFactory.getLogger(ActorRecoveries.class);
-
-  /** The events that a recovery needs, and the snapshot that was the latest one when it began. */
+    SnapshotChecks snapshots,
+    Measurements measurements) {
+  /** The events that a recovery needs, and its load of a snapshot, if that is known. */
   private record Needed(
-      String persistenceId, long from, long to, long max, OptionalLong latestSnapshot) {}
+      String persistenceId, long from, long to, long max, Optional<Load> load) {}
 
   /** Recovers the stream, sends its events at the pace of the actor, and answers the request. */
   public void execute(
       ReplayRequest request, Function<PersistentRepr, List<PersistentRepr>> adapters) {
     String id = request.persistenceId();
     long from = request.fromSequenceNr();
-    OptionalLong latestSnapshot = latestSnapshots.apply(request);
+    Optional<Load> load;
+    try {
+      load = snapshots.checkOrigin(request);
+    } catch (IllegalStateException foreign) {
+      request.fail(foreign);
+      return;
+    }
     Receiver actor =
         new Receiver(
             stored -> adapters.apply(stored).forEach(request::send), () -> whenTaken(request));
@@ -66,7 +62,7 @@ public record ActorRecoveries(
         .guarded(() -> recover(id, Math.max(0, from - 1)))
         .thenCompose(highest -> {
           long to = Math.min(request.toSequenceNr(), highest);
-          return replay(new Needed(id, from, to, request.maxEvents(), latestSnapshot), actor)
+          return replay(new Needed(id, from, to, request.maxEvents(), load), actor)
               .thenRun(() -> request.succeed(highest));
         })
         .exceptionally(failure -> {
@@ -104,7 +100,7 @@ public record ActorRecoveries(
   public CompletionStage<Void> replay(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> consumer) {
     return replay(
-        new Needed(persistenceId, from, to, max, OptionalLong.empty()),
+        new Needed(persistenceId, from, to, max, Optional.empty()),
         new Receiver(consumer, () -> completedFuture(null)));
   }
 
@@ -118,31 +114,12 @@ public record ActorRecoveries(
                 .use(w -> w.current(needed.persistenceId()))
                 .thenApply(KeptDeletions::applyTo)
                 .thenCompose(stream ->
-                    checkSnapshot(needed, stream.deletedTo())
+                    snapshots.checkDeleted(needed.persistenceId(), needed.from(), stream.deletedTo(), needed.load())
                         .thenCompose(checked -> replayUndeleted(needed, stream, receiver))));
-  }
-
-  /**
-   * Until the stream was claimed, an actor on another node could save a snapshot and delete the
-   * events behind it. The snapshot that this actor has loaded is then no longer enough.
-   */
-  private CompletionStage<Void> checkSnapshot(Needed needed, long deletedTo) {
-    long loaded = needed.latestSnapshot().orElse(Long.MAX_VALUE);
-    if (loaded >= deletedTo) {
-      return completedFuture(null);
-    }
-    return storage
-        .with(tables -> tables.snapshotLoads().highestAfter(needed.persistenceId(), loaded))
-        .thenAccept(newer -> {
-          if (newer > 0) {
-            throw deletedMeanwhile(needed, deletedTo);
-          }
-        });
   }
 
   private CompletionStage<Void> replayUndeleted(
       Needed needed, RecoveredStream stream, Receiver receiver) {
-    warnOfGap(needed.persistenceId(), needed.from() - 1, stream.deletedTo());
     long from = Math.max(Math.max(1, needed.from()), stream.deletedTo() + 1);
     long to = Math.min(needed.to(), stream.highestSequenceNr());
     return storage
@@ -152,27 +129,9 @@ public record ActorRecoveries(
                 .run(storage.readAhead(pages, use()), needed.max(), receiver)
                 .thenRun(() -> {
                   if (pages.foundDeletedTo() > 0) {
-                    throw deletedMeanwhile(needed, pages.foundDeletedTo());
+                    throw SnapshotChecks.deletedMeanwhile(needed.persistenceId(), pages.foundDeletedTo());
                   }
                 }));
-  }
-
-  private static StorageException deletedMeanwhile(Needed needed, long deletedTo) {
-    return new StorageException(
-        "the events of '%s' were deleted up to %s while its actor recovered, so its state would lack some. Start the actor again; it then loads the latest snapshot"
-            .formatted(needed.persistenceId(), deletedTo),
-        StorageException.Effect.NONE);
-  }
-
-  /** Pekko allows a deletion without any snapshot, but a snapshot before it gives a torn state. */
-  private void warnOfGap(String persistenceId, long snapshotSequenceNr, long deletedTo) {
-    if (snapshotSequenceNr > 0 && snapshotSequenceNr < deletedTo && gaps.isFirst(persistenceId)) {
-      LOG.warn(
-          "Actor '{}' recovers from its snapshot at sequence number {}, but its events are deleted up to {}, so its state lacks those in between. After a restore, stop the nodes, and load the tables snapshots and snapshot_chunks from a later backup. Otherwise let the actor delete events only up to a saved snapshot",
-          persistenceId,
-          snapshotSequenceNr,
-          deletedTo);
-    }
   }
 
   private EventPages.Range range(long from, long to, long max) {

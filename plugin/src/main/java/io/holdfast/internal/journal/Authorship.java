@@ -32,12 +32,7 @@ record Authorship(CassandraStorage storage) {
     RecoveredStream stream = KeptDeletions.applyTo(stored);
     return authorAtEnd(id, stream, /* isLast= */ true)
         .thenCompose(last -> excludes(author, id, stream, last))
-        .exceptionally(failure -> {
-          if (DamageException.in(failure).isPresent()) {
-            return false; // Readers report a damaged event; it does not stop appends.
-          }
-          throw StorageException.withoutEffect(failure);
-        });
+        .exceptionally(Authorship::falseIfDamaged);
   }
 
   private CompletionStage<Boolean> excludes(
@@ -48,6 +43,28 @@ record Authorship(CassandraStorage storage) {
     return last == author
         ? completedFuture(false)
         : authorAtEnd(id, stream, /* isLast= */ false).thenApply(first -> first == last);
+  }
+
+  /** Whether the event store has written the first or the last event, as far as they are intact. */
+  CompletionStage<Boolean> isEventStoreStream(String id, RecoveredStream stored) {
+    RecoveredStream stream = KeptDeletions.applyTo(stored);
+    return isByEventStore(id, stream, /* isLast= */ true)
+        .thenCombine(isByEventStore(id, stream, /* isLast= */ false), Boolean::logicalOr);
+  }
+
+  private CompletionStage<Boolean> isByEventStore(
+      String id, RecoveredStream stream, boolean isLast) {
+    return authorAtEnd(id, stream, isLast)
+        .thenApply(author -> author == Author.EVENT_STORE)
+        .exceptionally(Authorship::falseIfDamaged);
+  }
+
+  /** Readers report a damaged event; it stops neither appends nor deletions. */
+  private static boolean falseIfDamaged(Throwable failure) {
+    if (DamageException.in(failure).isPresent()) {
+      return false;
+    }
+    throw StorageException.withoutEffect(failure);
   }
 
   private CompletionStage<Boolean> hasSnapshot(String id, RecoveredStream stream) {

@@ -8,6 +8,8 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.SnapshotKey;
+import io.holdfast.internal.fence.RecoveredStream;
+import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.settings.Section;
 import java.time.Instant;
@@ -26,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The steps of the public {@code Cleanup}, each for one id. Deleted events may stay in the feed for
- * a time. To <em>purge</em> them is to remove their rows. In a dry run, a step only logs its
+ * The steps of the public {@code Cleanup}, each for one id. The feed may keep the events that
+ * actors delete. To <em>purge</em> events is to remove their rows. In a dry run, a step only logs its
  * change. Thread-safe.
  */
 public final class CleanupSteps {
@@ -58,12 +60,50 @@ public final class CleanupSteps {
     return Stages.on(system.dispatcher(), result);
   }
 
-  /** Deletes events as their actor would. */
-  public CompletionStage<Void> deleteEvents(String id, long to) {
+  /** Whether the id is a stream of the event store. Reads it without taking it over. */
+  public CompletionStage<Boolean> isEventStoreStream(String id) {
+    return PartsRequest.ask(system, store)
+        .thenApply(parts -> parts.deletions().storage())
+        .thenCompose(storage -> isEventStoreStream(storage, id));
+  }
+
+  private static CompletionStage<Boolean> isEventStoreStream(CassandraStorage storage, String id) {
+    return new SettledReads(storage)
+        .read(id)
+        .thenApply(one -> new RecoveredStream(one.sequenceNr(), one.deletedTo(), one.properties()))
+        .thenCompose(stream -> new Authorship(storage).isEventStoreStream(id, stream));
+  }
+
+  public static IllegalArgumentException refusalOfStream(String id) {
+    return new IllegalArgumentException(
+        "'%s' is a stream of the event store, and Cleanup is for persistent actors. Select their ids by entity type. To delete the stream, call EventStore.deleteStream"
+            .formatted(id));
+  }
+
+  /** Removes the rows of events, also of those that the feed keeps. */
+  public CompletionStage<Void> purgeEvents(String id, long to) {
+    boolean isAll = to == Long.MAX_VALUE;
     return asTemporaryOwner(
         id,
-        to == Long.MAX_VALUE ? "all events" : "the events up to " + to,
-        (deletions, owner) -> deletions.delete(owner, id, to));
+        (isAll ? "all events" : "the events up to " + to) + ", also from the feed",
+        (deletions, owner) ->
+            owner
+                .change(id, stream -> purgeUnlessStream(deletions.storage(), id, stream, to))
+                .thenCompose(purged ->
+                    isAll ? deletions.purgeDeleted(owner, id, ANY_TIME) : completedFuture(null)));
+  }
+
+  /** The event store may have begun a stream since the id was checked. */
+  private static CompletionStage<Writer.Change> purgeUnlessStream(
+      CassandraStorage storage, String id, RecoveredStream stream, long to) {
+    return new Authorship(storage)
+        .isEventStoreStream(id, stream)
+        .thenApply(isStream -> {
+          if (isStream) {
+            throw refusalOfStream(id);
+          }
+          return new Writer.Change(to, Optional.empty());
+        });
   }
 
   public CompletionStage<Void> purgeDeletedEvents(String id) {
@@ -71,17 +111,6 @@ public final class CleanupSteps {
         id,
         "the deleted events that the feed keeps",
         (deletions, owner) -> deletions.purgeDeleted(owner, id, ANY_TIME));
-  }
-
-  /** Removes all rows, and then the records of deletions whose events the feed has kept. */
-  public CompletionStage<Void> purgeAllEvents(String id) {
-    return asTemporaryOwner(
-        id,
-        "all events, also from the feed",
-        (deletions, owner) ->
-            owner
-                .deleteTo(id, Long.MAX_VALUE)
-                .thenCompose(purged -> deletions.purgeDeleted(owner, id, ANY_TIME)));
   }
 
   public CompletionStage<Void> deleteSnapshots(String id, long to) {

@@ -5,7 +5,6 @@ import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
-import io.holdfast.internal.errors.OnceEach;
 import io.holdfast.internal.feed.logs.LogQueries;
 import io.holdfast.internal.feed.summary.BackgroundSummaries;
 import io.holdfast.internal.feed.summary.Summarizer;
@@ -71,7 +70,7 @@ public record JournalParts(
     int remembered = keepDeleted.time().isPresent() ? settings.writer().maxRememberedStreams() : 0;
     OwnDeletions ownDeletions = new OwnDeletions(/* maxStreams= */ remembered);
     ActorDeletions deletions =
-        new ActorDeletions(storage, keepDeleted, clocks, ownDeletions, writers::temporaryWriter);
+        new ActorDeletions(storage, keepDeleted, settings.feed(), clocks, ownDeletions, writers::temporaryWriter);
     return new JournalParts(
         writer,
         new ActorWrites(
@@ -84,9 +83,13 @@ public record JournalParts(
             ownDeletions,
             new EventReplay(mapper, measurements, system.dispatcher()),
             new OutageBreaker(journal.section("circuit-breaker"), system.scheduler()),
-            request -> SnapshotOrigins.of(system).onReplay(request, store),
-            measurements,
-            new OnceEach()),
+            new SnapshotChecks(
+                store,
+                storage,
+                RecoverySettings.of(sections),
+                SnapshotOrigins.of(system),
+                measurements),
+            measurements),
         new OwnerRequests(storage, settings, writer, writes, requests, measurements),
         new Maintenance(
             storage,

@@ -3,12 +3,15 @@ package io.holdfast.internal.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.async.OrderedOperations;
+import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.fitness.SnapshotOrigins;
+import io.holdfast.internal.fitness.SnapshotOrigins.Load;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.metrics.TimedOperation;
@@ -19,10 +22,10 @@ import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.SerializationException;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
@@ -36,6 +39,9 @@ import org.apache.pekko.serialization.DisabledJavaSerializer;
  * Executes the requests to a snapshot store. Loads and saves pass an {@link OutageBreaker}. A
  * failed save leaves no remains, and deletes nothing: an earlier save may have stored a snapshot at
  * that sequence number, which may be the only record of deleted events. Thread-safe.
+ *
+ * <p>The saves and deletions of one id take effect in the order of their requests. A classic actor
+ * does not wait for an answer, and may save two states at one sequence number.
  */
 public final class SnapshotRequests {
   private final String store;
@@ -47,6 +53,7 @@ public final class SnapshotRequests {
   private final SnapshotOrigins origins;
   private final SnapshotSelection selection;
   private final OutageBreaker breaker;
+  private final OrderedOperations changes = new OrderedOperations();
 
   /**
    * Throws if a setting is wrong.
@@ -71,10 +78,11 @@ public final class SnapshotRequests {
       load(load.persistenceId(), load.criteria())
           .whenComplete((snapshot, failure) -> {
             if (failure == null) {
-              origins.onLoad(load.actor(), store, latestOf(load, snapshot));
+              boolean isLatest = load.criteria().equals(SnapshotSelectionCriteria.latest());
+              origins.onLoad(load.actor(), new Load(store, snapshot.isPresent(), isLatest));
               load.succeed(snapshot);
             } else {
-              origins.onLoad(load.actor(), store, OptionalLong.empty());
+              origins.onLoad(load.actor(), new Load(store, /* isFound= */ false, /* isLatest= */ false));
               load.fail(translate(failure));
             }
           });
@@ -82,7 +90,7 @@ public final class SnapshotRequests {
       SnapshotMetadata asked = save.metadata();
       SnapshotMetadata stamped =
           asked.copy(asked.persistenceId(), asked.sequenceNr(), System.currentTimeMillis());
-      save(stamped, save.state())
+      unlessRefused(save.actor(), () -> save(stamped, save.state()))
           .<Object>thenApply(saved -> new SaveSnapshotSuccess(stamped))
           .exceptionally(failure -> new SaveSnapshotFailure(asked, translate(failure)))
           .thenAccept(answer -> save.actor().tell(answer, self));
@@ -93,11 +101,13 @@ public final class SnapshotRequests {
     return ScalaFutures.translate(Stages.unwrap(failure));
   }
 
-  private static OptionalLong latestOf(
-      SnapshotRequest.Load load, Optional<SelectedSnapshot> found) {
-    return load.criteria().equals(SnapshotSelectionCriteria.latest())
-        ? OptionalLong.of(found.map(snapshot -> snapshot.metadata().sequenceNr()).orElse(0L))
-        : OptionalLong.empty();
+  /** Makes a change, unless the actor's events are in another store. */
+  public CompletionStage<Void> unlessRefused(
+      ActorRef actor, Supplier<CompletionStage<Void>> change) {
+    Optional<String> refusal = origins.refusal(actor);
+    return refusal.isEmpty()
+        ? change.get()
+        : CompletableFuture.failedFuture(new IllegalStateException(refusal.get()));
   }
 
   public CompletionStage<Optional<SelectedSnapshot>> load(
@@ -110,16 +120,51 @@ public final class SnapshotRequests {
             .stopAfter(selection.load(PersistenceIds.checked(persistenceId), criteria(criteria))));
   }
 
+  /**
+   * A save takes its turn before its state is serialized. It keeps the turn until storage has
+   * answered, even if the breaker has given up: otherwise it could still replace a later save.
+   */
   public CompletionStage<Void> save(SnapshotMetadata metadata, Object state) {
-    return Stopwatch.start(measurements, TimedOperation.SNAPSHOT_SAVE)
-        .stopAfter(row(metadata, state), this::save);
+    Stopwatch stopwatch = Stopwatch.start(measurements, TimedOperation.SNAPSHOT_SAVE);
+    CompletionStage<SnapshotRow> serialized = inTime(row(metadata, state));
+    CompletableFuture<SnapshotRow> admitted = new CompletableFuture<>();
+    CompletionStage<Void> stored =
+        inOrder(metadata.persistenceId(), () -> admitted.thenCompose(this::store));
+    return stopwatch
+        .stopAfter(
+            serialized,
+            row ->
+                breaker.guarded(() -> {
+                  admitted.complete(row);
+                  return stored;
+                }))
+        .whenComplete((done, failure) -> admitted.cancel(false)); // Ends a turn that is not used.
   }
 
-  private CompletionStage<Void> save(SnapshotRow row) {
+  private CompletionStage<Void> store(SnapshotRow row) {
     int bytes = row.snapshot().bytes().size();
-    return breaker
-        .guarded(() -> storage.save(row, settings.chunkSize()))
+    return storage
+        .save(row, settings.chunkSize())
         .thenAccept(saved -> measurements.add(Quantity.SNAPSHOT_BYTES, bytes));
+  }
+
+  /** Changes threads after each change, so that many that fail at once need no deep stack. */
+  private CompletionStage<Void> inOrder(
+      String persistenceId, Supplier<CompletionStage<Void>> change) {
+    return changes.run(
+        persistenceId, () -> change.get().whenCompleteAsync((_, _) -> {}, SharedThreads.workers()));
+  }
+
+  /** An asynchronous serializer that never answers must not hold up the id's later changes. */
+  private CompletionStage<SnapshotRow> inTime(CompletionStage<SnapshotRow> row) {
+    return Stages.within(
+        settings.patience(),
+        row.toCompletableFuture(),
+        late ->
+            new SerializationException(
+                "a snapshot's serializer has not answered for %s s, three quarters of circuit-breaker.call-timeout"
+                    .formatted(settings.patience().toSeconds()),
+                late));
   }
 
   private CompletionStage<SnapshotRow> row(SnapshotMetadata metadata, Object state) {
@@ -168,8 +213,9 @@ public final class SnapshotRequests {
   }
 
   public CompletionStage<Void> delete(String persistenceId, SnapshotSelectionCriteria criteria) {
+    PersistenceIds.check(persistenceId);
     return Stopwatch.start(measurements, TimedOperation.SNAPSHOT_DELETION)
-        .stopAfter(storage.delete(PersistenceIds.checked(persistenceId), criteria(criteria)));
+        .stopAfter(inOrder(persistenceId, () -> storage.delete(persistenceId, criteria(criteria))));
   }
 
   private static SnapshotCriteria criteria(SnapshotSelectionCriteria criteria) {

@@ -60,6 +60,7 @@ public final class WritePlan {
     writes.forEach(this::addOrReject);
     closeBatch();
     if (anyRejected && !ofActor.isEmpty()) {
+      fillStart(ofActor.getFirst());
       fillEnd(ofActor);
     }
   }
@@ -136,7 +137,18 @@ public final class WritePlan {
     return anyRejected ? rejections : List.of();
   }
 
-  /** Fills the numbers after the last batch. Those before a batch are filled when it is written. */
+  /**
+   * Fills the numbers before the first batch. An empty stream would skip a long gap, as if events
+   * after the actor's snapshot were deleted.
+   */
+  private void fillStart(AtomicWrite first) {
+    if (rejections.getFirst().isPresent() && !batches.isEmpty()) {
+      long last = batches.getFirst().firstSequenceNr() - 1;
+      batches.addFirst(Batch.ofFillers(first.persistenceId(), first.lowestSequenceNr(), last));
+    }
+  }
+
+  /** Fills the numbers after the last batch. Those between batches are filled with the later one. */
   private void fillEnd(List<AtomicWrite> writes) {
     String persistenceId = writes.get(0).persistenceId();
     long first =

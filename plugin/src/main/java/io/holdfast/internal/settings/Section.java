@@ -140,6 +140,10 @@ public final class Section {
     return value(Config::getString, key);
   }
 
+  public List<String> texts(String key) {
+    return List.copyOf(value(Config::getStringList, key));
+  }
+
   /** A section that may have any keys. */
   public ConfigObject map(String key) {
     return value(Config::getObject, key);

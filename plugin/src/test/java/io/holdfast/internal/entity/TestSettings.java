@@ -34,7 +34,6 @@ final class TestSettings {
         Duration.ofSeconds(1),
         Duration.ofSeconds(30),
         Duration.ofSeconds(3),
-        true,
-        /* rejectsUnreadableMessages= */ false);
+        true);
   }
 }

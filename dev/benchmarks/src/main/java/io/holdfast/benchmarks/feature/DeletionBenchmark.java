@@ -28,6 +28,8 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
  * as it may after ten days by default.
  */
 final class DeletionBenchmark {
+  private static final String PURGING = "holdfast.feed.keep-deleted-events = off\n";
+
   /** The parts of a month whose figures are reported together, and the days of each. */
   private static final int PARTS = 6;
 
@@ -75,7 +77,7 @@ final class DeletionBenchmark {
     try (Subject limited = EventStoreSubject.start(cassandra, "max_count", 1);
         Subject actors =
             new EntitySubject(
-                HoldfastNode.start(cassandra, "snapshots", EntitySubject.SETTINGS),
+                HoldfastNode.start(cassandra, "snapshots", EntitySubject.SETTINGS + PURGING),
                 "holdfast.snapshot-store",
                 RetentionCriteria.snapshotEvery(10, 2).withDeleteEventsOnSnapshot());
         Subject deleted = EventStoreSubject.start(cassandra, "deleted", 1);

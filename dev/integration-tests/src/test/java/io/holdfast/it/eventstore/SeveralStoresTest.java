@@ -95,6 +95,7 @@ class SeveralStoresTest {
             tenant2 = ${holdfast} { cassandra.keyspace = "%s", event-store.max-batch-events = 2 }
             the.same = ${holdfast}
             unfed = ${holdfast} { cassandra.keyspace = "%s", journal { feed = off, max-batch-size = 3 } }
+            unfed.recovery.accept-snapshots-of = [holdfast]
             misspelt = ${holdfast} { cassandra { keyspace = misspelt, partitionsize = 1 } }
             hurried = ${holdfast} { cassandra.keyspace = hurried, advanced.feed.max-events-ahead = 0 }
             greedy = ${holdfast} { cassandra { keyspace = greedy, max-read-bytes = 1 GiB } }

@@ -93,7 +93,7 @@ final class IdImport {
     this.writes =
         target == null || choices.mode() != Mode.IMPORT
             ? null
-            : new StreamWrites(target, id, copy, original.deletedTo());
+            : new StreamWrites(target, id, copy, original.deletedTo(), original.latestSnapshot());
   }
 
   /**

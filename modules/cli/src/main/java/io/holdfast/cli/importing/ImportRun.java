@@ -54,7 +54,6 @@ final class ImportRun {
   private final Results results;
   private final AtomicInteger consecutiveFailures = new AtomicInteger();
   private final StopEstimate estimate = new StopEstimate();
-  private volatile boolean hasDeletions;
 
   /**
    * @param target null for a dry run without a keyspace
@@ -115,14 +114,6 @@ final class ImportRun {
     }
   }
 
-  /**
-   * Whether the run has found that the application deletes events, and uses tags. It then gets
-   * advice: the old {@code eventsByTag} delivers deleted events, and Holdfast's needs a setting.
-   */
-  boolean hasTagsAndDeletions() {
-    return hasDeletions && tables.hasTags();
-  }
-
   /** Lists both sides in one pass, because each has its own rate. */
   private void listEvents(TokenRange range, IdListing listing) {
     tables.keys().list(range, listing);
@@ -136,9 +127,6 @@ final class ImportRun {
       return; // An id of the target that has nothing to do with this source.
     }
     estimate.listed(listed);
-    if (listed.deletedTo() > 0) {
-      hasDeletions = true;
-    }
     boolean isSkipped =
         choices.mode() == Mode.IMPORT && requireNonNull(target).fingerprints().isUnchanged(listed);
     if (!isSkipped) {
@@ -264,7 +252,7 @@ final class ImportRun {
       return IdResult.failed(id, Kind.REMOVED, detail + advice);
     }
     StreamWrites writes =
-        new StreamWrites(requireNonNull(target), id, copy, /* sourceDeletedTo= */ copy.highest());
+        new StreamWrites(requireNonNull(target), id, copy, /* sourceDeletedTo= */ copy.highest(), /* sourceSnapshot= */ -1);
     writes.delete();
     String deleted = detail + (isAllGone ? "it is" : "they are") + " deleted now";
     ImportFinding note = new ImportFinding(id, Kind.REMOVED, /* problem= */ false, null, deleted);

@@ -6,7 +6,6 @@ import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -29,7 +28,6 @@ import java.util.stream.Stream;
  * </ul>
  */
 final class OldSettings {
-  private static final String KEEP_DELETED = "feed.keep-deleted-events";
   private static final String OWN_SESSION =
       "build the session yourself, and pass it with io.holdfast.cassandra.SessionSetup; give this tool --contact-points";
 
@@ -235,18 +233,6 @@ final class OldSettings {
       case "journal", "query" -> store + "." + part;
       default -> "the default, or one of your own";
     };
-  }
-
-  /** For an application that tags and deletes events; empty if its configuration has decided. */
-  Optional<SettingAdvice> forDeletedTags() {
-    String path = store + "." + KEEP_DELETED;
-    return isSet(path)
-        ? Optional.empty()
-        : Optional.of(
-            new SettingAdvice(
-                path,
-                "the old tables have tags and deletions. The old eventsByTag delivers deleted events, and Holdfast's does not by default,"
-                    + " so a projection that lags would miss them. Set it to forever or to a time, or to off if you want that"));
   }
 
   private boolean isSet(String path) {

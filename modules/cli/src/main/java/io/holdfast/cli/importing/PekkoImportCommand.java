@@ -15,7 +15,6 @@ import io.holdfast.cli.importing.Choices.Mode;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.settings.Section;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -95,26 +94,12 @@ final class PekkoImportCommand extends HoldfastCommand {
 
   @Mixin private Confirmation confirmation = new Confirmation();
 
-  /** Tells how to replace the old plugin's settings in the application's configuration. */
-  private final class Advice {
-    private final OldSettings oldSettings =
-        new OldSettings(connection().config(), connection().store());
-    private final List<SettingAdvice> items = new ArrayList<>();
-
-    /** Only a dry run goes through all settings. */
-    Advice() {
-      if (dryRun) {
-        items.addAll(oldSettings.advice(source.config(connection())));
-      }
-    }
-
-    /**
-     * The old eventsByTag delivers deleted events, and Holdfast's needs a setting for that. Only a
-     * finished run shows whether this matters to the application.
-     */
-    void addForDeletedTags(ImportRun run) {
-      oldSettings.forDeletedTags().filter(_ -> run.hasTagsAndDeletions()).ifPresent(items::add);
-    }
+  /** For a dry run, how to replace the old plugin's settings in the application's configuration. */
+  private List<SettingAdvice> advice() {
+    return dryRun
+        ? new OldSettings(connection().config(), connection().store())
+            .advice(source.config(connection()))
+        : List.of();
   }
 
   @Override
@@ -122,7 +107,7 @@ final class PekkoImportCommand extends HoldfastCommand {
     Mode mode = mode();
     Limits limits = Limits.of(Section.ofStore(connection().config(), connection().store()));
     Choices choices = new Choices(mode, duplicates, gaps, deleteRemoved, limits);
-    Advice advice = new Advice();
+    List<SettingAdvice> advice = advice();
     Pace pace = new Pace(rate); // Limits the reads of the source, and can stop them.
     long sourceBegan = System.nanoTime();
     try (SourceSession session = connectToSource(pace, advice)) {
@@ -170,24 +155,23 @@ final class PekkoImportCommand extends HoldfastCommand {
 
   /** Returns the exit code. */
   private int runAndReport(
-      ImportRun run, Pace pace, long connectNanos, Results results, Advice advice) {
+      ImportRun run, Pace pace, long connectNanos, Results results, List<SettingAdvice> advice) {
     try {
       run.run(new PassRunner(pace, parallel, this::tell), connectNanos);
-      advice.addForDeletedTags(run);
     } finally {
       // The results so far, even if the run has ended early.
-      ImportReport report = results.report(advice.items);
+      ImportReport report = results.report(advice);
       print(report, report::print);
     }
     return results.exitCode();
   }
 
   /** Prints the advice if it fails: the cause may be a setting that only the old plugin reads. */
-  private SourceSession connectToSource(Pace pace, Advice advice) {
+  private SourceSession connectToSource(Pace pace, List<SettingAdvice> advice) {
     try {
       return source.connect(connection(), pace);
     } catch (RuntimeException e) {
-      advice.items.forEach(setting -> tell(setting.line()));
+      advice.forEach(setting -> tell(setting.line()));
       throw e;
     }
   }

@@ -105,10 +105,7 @@ final class SourceOptions {
         DefaultConsistencyLevel.valueOf(consistency.name()),
         messagesTable,
         metadata.equals("none") ? null : findMetadata(session),
-        snapshots.equals("none") ? null : findSnapshots(session),
-        session.hasTable(identifier(keyspace), identifier("tag_views"))
-            ? identifier(keyspace).asCql(true) + ".tag_views"
-            : null);
+        snapshots.equals("none") ? null : findSnapshots(session));
   }
 
   private String findMetadata(SourceSession session) {

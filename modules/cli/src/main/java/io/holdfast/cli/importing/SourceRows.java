@@ -38,7 +38,6 @@ final class SourceRows {
 
   private final String payload;
   private final String formerPayload;
-  private volatile boolean hasSeenTags;
 
   /**
    * @param select selects all columns
@@ -61,10 +60,6 @@ final class SourceRows {
     }
   }
 
-  boolean hasSeenTags() {
-    return hasSeenTags;
-  }
-
   long sequenceNr(Row row) {
     return row.getLong(position("sequence_nr"));
   }
@@ -78,9 +73,6 @@ final class SourceRows {
       if (has(row, column)) {
         tags.add(text(row, column));
       }
-    }
-    if (!tags.isEmpty()) {
-      hasSeenTags = true;
     }
     return new EventRow(
         id,

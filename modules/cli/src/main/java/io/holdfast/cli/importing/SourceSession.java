@@ -87,15 +87,6 @@ final class SourceSession implements AutoCloseable {
     return new Rows(query.bind(values), KEYS_PER_ROW);
   }
 
-  /** Whether a query finds a row. Makes one attempt. */
-  boolean hasRows(PreparedStatement query) {
-    try {
-      return session.execute(query.bind()).one() != null;
-    } catch (DriverException e) {
-      throw failure(e);
-    }
-  }
-
   private static StorageException failure(DriverException e) {
     return new StorageException("the old tables cannot be read: " + e.getMessage(), Effect.NONE, e);
   }

@@ -10,7 +10,6 @@ import io.holdfast.cli.importing.IdListing.Fact;
 import io.holdfast.cli.importing.SourceSession.Rows;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.table.TokenRange;
-import io.holdfast.internal.errors.StorageException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
@@ -48,7 +47,6 @@ final class SourceTables {
   private final SourceRows eventRows;
   private final @Nullable Metadata metadata;
   private final @Nullable SourceSnapshots snapshots;
-  private final @Nullable String tagViews;
 
   /** Takes the names of the tables with their keyspaces; null for a table that does not exist. */
   SourceTables(
@@ -56,11 +54,9 @@ final class SourceTables {
       ConsistencyLevel consistency,
       String messages,
       @Nullable String metadata,
-      @Nullable SourceSnapshots snapshots,
-      @Nullable String tagViews) {
+      @Nullable SourceSnapshots snapshots) {
     this.session = session;
     this.name = snapshots == null ? messages : messages + " and " + snapshots.table();
-    this.tagViews = tagViews;
     this.probe =
         session.prepare(
             "SELECT sequence_nr FROM " + messages + WHERE_ROWS + " LIMIT 1", consistency);
@@ -183,20 +179,6 @@ final class SourceTables {
   boolean hasEvents(ListedId listed) {
     return listed.partitions().descendingSet().stream()
         .anyMatch(nr -> hasEvents(listed.id(), nr, 0));
-  }
-
-  /** Whether the application uses tags. Only the tag views show those of deleted events. */
-  boolean hasTags() {
-    try {
-      return eventRows.hasSeenTags()
-          || (tagViews != null
-              && session.hasRows(
-                  session.prepare(
-                      "SELECT tag_name FROM " + tagViews + " LIMIT 1",
-                      ConsistencyLevel.LOCAL_ONE)));
-    } catch (StorageException | IllegalArgumentException unreadable) {
-      return true; // The role need not read that table, and a needless notice does no harm.
-    }
   }
 
   private boolean hasEvents(String id, long partition, long from) {

@@ -44,6 +44,7 @@ final class StreamWrites {
   private final Writer<EventRow> writer;
   private final String id;
   private final long sourceDeletedTo;
+  private final long sourceSnapshot;
   private final List<EventRow> waiting = new ArrayList<>();
   private long waitingBytes;
   private boolean owned;
@@ -54,12 +55,16 @@ final class StreamWrites {
   private long deletedTo;
   private long written;
 
-  StreamWrites(Target target, String id, Copy found, long sourceDeletedTo) {
+  /**
+   * @param sourceSnapshot the sequence number of the source's latest snapshot; -1 for none
+   */
+  StreamWrites(Target target, String id, Copy found, long sourceDeletedTo, long sourceSnapshot) {
     this.target = target;
     this.node = target.node();
     this.writer = node.writer();
     this.id = id;
     this.sourceDeletedTo = sourceDeletedTo;
+    this.sourceSnapshot = sourceSnapshot;
     this.highest = found.highest();
     this.deletedTo = found.deletedTo();
   }
@@ -113,14 +118,22 @@ final class StreamWrites {
       waitingBytes = 0;
     }
     boolean keepsNoEvent = highest <= Math.max(sourceDeletedTo, deletedTo);
-    if (sequenceNr > highest && keepsNoEvent) {
+    long skippedTo = lastToSkip(sequenceNr);
+    if (skippedTo > highest && keepsNoEvent) {
       delete(); // Only a stream without events can skip numbers.
-      skipTo(sequenceNr);
+      skipTo(skippedTo);
     }
     while (sequenceNr > highest) {
       node.reads().count(1); // Keeps to the command's rate limit.
       write(List.of(Batch.ofFillers(id, highest + 1, Math.min(sequenceNr, highest + MAX_FILLERS))));
     }
+  }
+
+  /** Skipped numbers count as deleted, so a gap after the snapshot would fail the recovery. */
+  private long lastToSkip(long endOfGap) {
+    boolean canFill =
+        sourceSnapshot >= sourceDeletedTo && endOfGap - sourceSnapshot <= Limits.MAX_GAP;
+    return canFill ? Math.min(endOfGap, sourceSnapshot) : endOfGap;
   }
 
   private void skipTo(long sequenceNr) {

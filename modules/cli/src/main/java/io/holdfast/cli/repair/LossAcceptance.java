@@ -13,6 +13,8 @@ import io.holdfast.internal.cassandra.log.CopyFormat;
 import io.holdfast.internal.cassandra.log.StoredCopies;
 import io.holdfast.internal.cassandra.schema.DamageRecord.Entry;
 import io.holdfast.internal.cassandra.schema.DamageRecord.Kind;
+import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
+import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.Owner;
@@ -57,6 +59,8 @@ import java.util.stream.LongStream;
 final class LossAcceptance {
   /** Epochs are at least this far apart: a claim deletes rows with the timestamp between them. */
   private static final int EPOCH_STEP = 2;
+
+  private static final int CHUNK_BYTES = 1 << 20; // of a snapshot; readers take any size
 
   final String id;
 
@@ -169,6 +173,9 @@ final class LossAcceptance {
       new VoidBatches(List.of(), lost.keySet()).apply(node);
     }
     node.change(() -> storage.with(tables -> tables.streamSnapshots().deleteEndingBy(id, lostTo)));
+    if (deletedTo > row.deletedTo()) {
+      advanceSnapshot();
+    }
     RecoveredStream claimed = takeOver();
     fillFrom(claimed.highestSequenceNr() + 1);
     // Every node reads the record again and again, so it keeps only the streams that nodes named.
@@ -178,6 +185,19 @@ final class LossAcceptance {
                 ? keyspace.damage().remove(loss::equals)
                 : keyspace.damage().accept(id, claimed.epoch()));
     return Math.max(lostTo, claimed.highestSequenceNr());
+  }
+
+  /**
+   * Lost events before the first stored one will count as deleted, and an actor does not recover
+   * from a snapshot before a deletion. So its latest snapshot is saved again after them.
+   */
+  private void advanceSnapshot() {
+    SnapshotCriteria all = SnapshotCriteria.between(0, Long.MAX_VALUE);
+    node.change(() -> node.snapshots().load(id, all, found -> completedFuture(found)))
+        .filter(latest -> latest.sequenceNr() < deletedTo)
+        .map(old ->
+            new SnapshotRow(id, deletedTo, old.timestampMillis(), old.snapshot(), old.metadata()))
+        .ifPresent(moved -> node.change(() -> node.snapshots().save(moved, CHUNK_BYTES)));
   }
 
   private RecoveredStream takeOver() {

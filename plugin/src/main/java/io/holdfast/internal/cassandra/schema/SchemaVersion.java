@@ -133,6 +133,9 @@ public record SchemaVersion(int number) {
     if (!hasEarlyEntries()) {
       limits.add("a durable append waits for two syncs");
     }
+    if (!keepsDeletions()) {
+      limits.add("persistent actors cannot delete events unless feed.keep-deleted-events is off");
+    }
     if (!hasBids()) {
       limits.add("the first write to each stream after a restart costs a full claim");
     }

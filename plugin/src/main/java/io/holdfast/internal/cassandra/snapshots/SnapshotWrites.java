@@ -33,8 +33,10 @@ import java.util.concurrent.CompletionStage;
  * checks that its row is visible, and otherwise saves it again at {@link #SECOND_WRITE_TIME}, above
  * all ranges. A deletion by id has its row's write time plus 1.
  *
- * <p>An unacknowledged save may arrive late and win. That is harmless, because both snapshots were
- * computed from the same events.
+ * <p>A save wins over all that were acknowledged before it began, whatever the clocks say. Of two
+ * saves in flight, either may win, so the snapshot store sends those of one id one after the other.
+ * An unacknowledged save of another node may arrive late and win. Both snapshots were then computed
+ * from the same events.
  */
 public final class SnapshotWrites {
   private static final long FIRST_WRITE_TIME = 1; // of a usual row

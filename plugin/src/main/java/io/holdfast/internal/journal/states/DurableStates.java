@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.OrderedOperations;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.DurableStateStorage;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
@@ -35,8 +36,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -326,23 +325,5 @@ public final class DurableStates
   @Override
   public List<Pair<Integer, Integer>> sliceRanges(int numberOfRanges) {
     return SliceRanges.of(numberOfRanges);
-  }
-
-  /** Runs the operations on each id one after the other, in the order of the calls. Thread-safe. */
-  static final class OrderedOperations {
-    /** The end of the last operation on each id that has one in progress. */
-    private final ConcurrentMap<String, CompletableFuture<Void>> last = new ConcurrentHashMap<>();
-
-    <T> CompletionStage<T> run(String persistenceId, Supplier<CompletionStage<T>> operation) {
-      CompletableFuture<Void> end = new CompletableFuture<>();
-      CompletableFuture<Void> before =
-          last.put(requireNonNull(persistenceId, "persistenceId"), end);
-      return (before == null ? completedFuture(null) : before)
-          .thenCompose(ended -> operation.get())
-          .whenComplete((result, failure) -> {
-            last.remove(persistenceId, end);
-            end.complete(null);
-          });
-    }
   }
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.internal.journal.states;
+package io.holdfast.internal.async;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.internal.journal.states.DurableStates.OrderedOperations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
