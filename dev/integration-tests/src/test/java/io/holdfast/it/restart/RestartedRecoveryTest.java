@@ -145,7 +145,9 @@ class RestartedRecoveryTest {
   @Tag("slow")
   void aRecoveryStartsAgainIfItsEventsAreDeletedMeanwhile(Point point) {
     String keyspace = KEYSPACES.empty();
-    String settings = SNAPSHOTS + "holdfast.advanced.page-size = 5";
+    // A replay that has begun still finds the events that the feed keeps.
+    String deletion = point == Point.EVENT_REPLAYED ? TestConfig.PURGING : "";
+    String settings = SNAPSHOTS + deletion + "holdfast.advanced.page-size = 5";
     try (JournalSystem first = JournalSystem.start(CASSANDRA, keyspace, settings);
         JournalSystem second = JournalSystem.start(CASSANDRA, keyspace, settings)) {
       Counter rival = counter(false, 1, Snapshots.DELETING_EVENTS);
