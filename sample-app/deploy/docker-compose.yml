@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Three nodes, one Cassandra, Prometheus and Grafana, to be reached from this machine only:
+#   export HOLDFAST_TOKEN=$(openssl rand -hex 24)
 #   docker compose -f sample-app/deploy/docker-compose.yml up --build --detach
 # The page is at http://127.0.0.1:8080 (8081, 8082), Grafana at http://127.0.0.1:3000.
 name: holdfast
@@ -14,8 +15,7 @@ x-node: &node
       condition: service_healthy
   environment: &environment
     HOLDFAST_CONFIG: /config/node.conf
-    # Ports are published on loopback only. Anywhere else, set one.
-    HOLDFAST_TOKEN: ${HOLDFAST_TOKEN:-}
+    HOLDFAST_TOKEN: ${HOLDFAST_TOKEN:?set it to a secret, which the API and the page ask for}
   # Imports wait in /tmp. As a tmpfs, it would count towards mem_limit.
   volumes: ["./compose/node.conf:/config/node.conf:ro", /tmp]
   restart: unless-stopped

@@ -2,6 +2,7 @@
 package io.holdfast.sample.cluster;
 
 import com.typesafe.config.Config;
+import io.holdfast.console.internal.http.HttpSettings;
 import io.holdfast.sample.common.CassandraOptions;
 import io.holdfast.sample.common.Console;
 import io.holdfast.sample.common.Usage;
@@ -68,6 +69,8 @@ public final class NodeCommand implements Callable<Integer> {
       ParentWatch.start();
     }
     Config config = options.config(common, cassandra);
+    HttpSettings http = HttpSettings.of(config);
+    HttpSettings.requireToken(http.section(), http.host(), http.token());
     checkJoins(config);
     Node node = Node.start(config);
     try {

@@ -16,9 +16,34 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code ./demo node}. */
 class NodeCommandTest {
+  /** No cluster is named, so even a node that passes this check ends before it binds a port. */
+  @ParameterizedTest
+  @CsvSource({
+    "0.0.0.0, '', set holdfast.sample.http.token",
+    "0.0.0.0, secret, Which cluster to join",
+    "127.0.0.1, '', Which cluster to join"
+  })
+  void needsATokenOutsideLoopback(String host, String token, String error, @TempDir Path folder)
+      throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("node.conf"),
+            """
+            include classpath("application.conf")
+            holdfast.sample.http { host = "%s", token = "%s" }
+            """
+                .formatted(host, token));
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    Console console = new Console(new PrintStream(printed, true, UTF_8), 0);
+    assertThat(DemoMain.run(console, "node", "--config=" + file)).isNotZero();
+    assertThat(printed.toString(UTF_8)).contains(error);
+  }
+
   @Test
   void refusesUnknownSettings(@TempDir Path folder) throws IOException {
     Path file =

@@ -30,12 +30,8 @@ record ConsoleSettings(
     section.integer("port", 0, 65_535);
     section.positiveTime("search-time");
     String token = given.getString(SECTION + ".token");
-    String host = section.text("host");
-    if (token.isEmpty() && !TrustedHosts.isLoopback(host)) {
-      throw new IllegalArgumentException(
-          "%s.host is '%s', which other machines may reach; set %s.token to a secret of your own, or listen on 127.0.0.1"
-              .formatted(SECTION, host, SECTION));
-    } else if (!token.isEmpty() && !token.matches("[\\w.~+/=-]{16,}")) {
+    HttpSettings.requireToken(SECTION, section.text("host"), token);
+    if (!token.isEmpty() && !token.matches("[\\w.~+/=-]{16,}")) {
       throw new IllegalArgumentException(
           SECTION
               + ".token must consist of at least 16 letters, digits or characters of -._~+/=; generate one with: openssl rand -hex 24");

@@ -45,6 +45,17 @@ public record HttpSettings(
     return at(config, "holdfast.sample.http");
   }
 
+  /**
+   * @throws IllegalArgumentException if other machines could use the API without a token
+   */
+  public static void requireToken(String section, String host, String token) {
+    if (token.isEmpty() && !TrustedHosts.isLoopback(host)) {
+      throw new IllegalArgumentException(
+          "%s.host is '%s', which other machines may reach; set %s.token to a secret of your own, or listen on 127.0.0.1"
+              .formatted(section, host, section));
+    }
+  }
+
   static HttpSettings at(Config config, String section) {
     Config http = config.getConfig(section);
     return new HttpSettings(
