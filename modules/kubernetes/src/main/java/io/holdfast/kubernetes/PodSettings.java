@@ -25,6 +25,8 @@ record PodSettings(
   private static final String HOSTNAME = "pekko.remote.artery.canonical.hostname";
   private static final String BOOTSTRAP =
       "org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap";
+  private static final String DEFAULT_TLS =
+      "org.apache.pekko.remote.artery.tcp.ConfigSSLEngineProvider";
   private static final String INCLUDE =
       "Without Spring Boot, the configuration must begin with include classpath(\"io/holdfast/kubernetes.conf\")";
 
@@ -47,6 +49,13 @@ record PodSettings(
             "each pod has KUBERNETES_SERVICE_HOST. Elsewhere, turn holdfast.kubernetes.enabled off");
     int apiPort = faults.port("api-port");
     checkPekko(config, ip, faults);
+    faults.check(
+        SECTION + "remoting-guarded",
+        path -> config.getBoolean(path) || authenticatesPeers(config),
+        "any pod could send any message to any actor. Set pekko.remote.artery.transport = tls-tcp,"
+            + " with mutual authentication (docs/operations/deploying.md, Security). If a network"
+            + " policy or a mesh admits only this service's pods to the remoting port, turn this"
+            + " setting on instead");
     faults.throwIfAny();
     return new PodSettings(
         label,
@@ -57,6 +66,14 @@ record PodSettings(
         ip,
         URI.create("https://%s:%s".formatted(host(apiHost), apiPort)),
         Path.of(config.getString(SECTION + "service-account")));
+  }
+
+  /** Of Pekko's providers for TLS, only the default one can do without client certificates. */
+  private static boolean authenticatesPeers(Config config) {
+    Config artery = config.getConfig("pekko.remote.artery");
+    return artery.getString("transport").equalsIgnoreCase("tls-tcp")
+        && (!artery.getString("ssl.ssl-engine-provider").equals(DEFAULT_TLS)
+            || artery.getBoolean("ssl.config-ssl-engine.require-mutual-authentication"));
   }
 
   private static void checkPekko(Config config, String ip, Faults faults) {

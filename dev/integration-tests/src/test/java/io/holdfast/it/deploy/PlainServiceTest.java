@@ -106,6 +106,7 @@ class PlainServiceTest {
             folder.resolve(order + ".conf"),
             List.of(
                 Page.ofDocs("operations/deploying.md").blocks("hocon").get(0).code(),
+                "holdfast.kubernetes.remoting-guarded = on",
                 settings,
                 "include \"test.json\"",
                 "holdfast.cassandra.keyspace = " + keyspace));
