@@ -7,8 +7,6 @@
   </appender>
   <!-- No benchmark uses snapshots. -->
   <logger name="org.apache.pekko.persistence.Persistence" level="ERROR"/>
-  <!-- The benchmarks choose the mode of the commit log. -->
-  <logger name="io.holdfast.internal.cassandra.startup.CommitLogSyncCheck" level="ERROR"/>
   <root level="${holdfast.benchmarks.log-level:-WARN}">
     <appender-ref ref="STDERR"/>
   </root>

@@ -18,6 +18,7 @@ public final class CreateSchema {
       """
       pekko { actor.provider = local, extensions = [], library-extensions = [] }
       pekko.coordinated-shutdown.exit-jvm = off
+      holdfast.kubernetes.enabled = off
       """;
 
   private CreateSchema() {}

@@ -8,7 +8,8 @@ import io.holdfast.internal.settings.Section;
 /**
  * Prints the CQL of the schema, for operators who create the tables themselves ({@code
  * holdfast.cassandra.schema.create = off}). The keyspace, the replication and the partition size
- * come from the application's configuration on the class path.
+ * come from the application's configuration on the class path. It must have {@code
+ * holdfast.cassandra.schema.replication}.
  */
 public final class PrintSchema {
   private PrintSchema() {}

@@ -42,7 +42,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * stream's appends in the same order. Stages complete on threads of the actor system while it runs:
  * do not block there.
  *
- * <p>An acknowledged append survives a crash of Cassandra nodes only if they use {@code
+ * <p>An acknowledged append survives a crash of Cassandra nodes: by default, a start demands {@code
  * commitlog_sync: batch} or {@code group}.
  *
  * <p>A stage that fails does so with an {@link EventStoreException}. <em>Rejected</em> input is

@@ -37,7 +37,8 @@ class HelpTest {
           "schema --keyspace shop print",
           "schema print --keyspace shop"
         }) {
-      assertThat(Tool.exactly(line.split(" ", -1)).out()).as(line).contains("shop.events");
+      String[] arguments = (line + " " + Tool.ONE_REPLICA).split(" ", -1);
+      assertThat(Tool.exactly(arguments).out()).as(line).contains("shop.events");
     }
   }
 

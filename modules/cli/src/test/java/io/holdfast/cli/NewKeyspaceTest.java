@@ -6,13 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.testkit.CassandraExtension;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 @Tag("cli")
@@ -30,31 +27,24 @@ class NewKeyspaceTest {
   }
 
   @Test
-  void createsAKeyspaceAndNoticesChanges(@TempDir Path folder) throws Exception {
+  void createsAKeyspaceAndNoticesChanges() throws Exception {
     Tool.Result verified = tool.run("verify");
     assertThat(verified.code()).isEqualTo(ExitCode.WRONG_USE);
     assertThat(verified.err())
         .contains("keyspace '" + tool.keyspace() + "' does not have the tables");
     Tool.Result missing = tool.run("schema", "diff");
     assertThat(missing.code()).isEqualTo(ExitCode.NEGATIVE);
-    assertThat(missing.out()).contains("missing: subscriptions", "CREATE TABLE");
+    assertThat(missing.out())
+        .contains("missing: subscriptions", "CREATE TABLE", "'class': 'NetworkTopologyStrategy'");
 
-    execute(tool.run("schema", "print").out());
+    execute(tool.printSchema());
     assertThat(tool.run("schema", "diff"))
         .isEqualTo(
             new Tool.Result(
                 ExitCode.FINE, "The tables are as this version needs them.%n".formatted(), ""));
-    Tool.Result warned = tool.run("verify");
-    assertThat(warned.out()).contains("nothing found", "commitlog_sync = periodic on");
-    assertThat(warned.code()).isEqualTo(ExitCode.FINE);
-    Path strict =
-        Files.writeString(
-            folder.resolve("strict.conf"), "holdfast.cassandra.require-commitlog-sync = on");
-    Tool.Result required = tool.run("verify", "--json", "--config", strict.toString());
-    assertThat(required.json().get("commitLogSync"))
-        .extracting(JsonNode::asText)
-        .containsExactly("periodic");
-    assertThat(required.code()).isEqualTo(ExitCode.NEGATIVE);
+    Tool.Result empty = tool.run("verify");
+    assertThat(empty.out()).contains("nothing found", "commitlog_sync: periodic on");
+    assertThat(empty.code()).isEqualTo(ExitCode.FINE);
     assertThat(tool.run("settings", "show").out()).containsPattern("partition-size +[0-9]+ ");
     assertThat(tool.run("streams", "top").code()).isEqualTo(ExitCode.FINE);
 
@@ -99,7 +89,7 @@ class NewKeyspaceTest {
   /** Tables of the last schema version, which nodes go on using. */
   @Test
   void migratesTablesThatNodesUse() throws Exception {
-    execute(tool.run("schema", "print").out());
+    execute(tool.printSchema());
     execute(
         """
         ALTER TABLE KEYSPACE_NAME.durable_states DROP refused_writes;
@@ -155,7 +145,7 @@ class NewKeyspaceTest {
 
   @Test
   void saysThatNodesOfTheFirstVersionMustEndBefore() throws Exception {
-    execute(tool.run("schema", "print").out());
+    execute(tool.printSchema());
     execute(
         """
         ALTER TABLE KEYSPACE_NAME.events DROP header;

@@ -22,13 +22,23 @@ class OptionsTest {
   void readsConfigurationsWithVariables(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("node.conf");
     String name = "datastax-java-driver.basic.load-balancing-policy.local-datacenter = ";
-    Files.writeString(file, name + "dc1\n" + name + "${?HOLDFAST_NOT_SET}\n");
+    String replication = "holdfast.cassandra.schema.replication.replication_factor = 1\n";
+    Files.writeString(file, replication + name + "dc1\n" + name + "${?HOLDFAST_NOT_SET}\n");
     String[] print = {"schema", "print", "--config", file.toString()};
     assertThat(UNREACHABLE.run(print).code()).isEqualTo(ExitCode.FINE);
     Files.writeString(file, name + "${HOLDFAST_NOT_SET}\n");
     Tool.Result refused = UNREACHABLE.run(print);
     assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
     assertThat(refused.err()).contains("HOLDFAST_NOT_SET").doesNotContain("\tat ");
+  }
+
+  @Test
+  void printsNoSchemaWithoutAReplication() {
+    Tool.Result refused = UNREACHABLE.run("schema", "print");
+    assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
+    assertThat(refused.err())
+        .contains("holdfast.cassandra.schema.replication", "class = NetworkTopologyStrategy");
+    assertThat(refused.out()).isEmpty();
   }
 
   /** The tool has the console, but neither the starter nor the module for Kubernetes. */
@@ -40,6 +50,7 @@ class OptionsTest {
             folder.resolve("node.conf"),
             """
             holdfast {
+              cassandra.schema.replication { class = NetworkTopologyStrategy, dc1 = 3 }
               kubernetes { enabled = on, label-value = orders }
               console { enabled = on, port = 7000 }
               spring.system-name = orders

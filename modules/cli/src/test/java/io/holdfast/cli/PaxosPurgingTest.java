@@ -37,7 +37,7 @@ class PaxosPurgingTest {
                         .build())
                 .build()) {
       Tool tool = new Tool(cassandra.contactPoint(), "shop");
-      Stream.of(tool.run("schema", "print").out().split(";\n"))
+      Stream.of(tool.printSchema().split(";\n"))
           .filter(cql -> !cql.isBlank())
           .forEach(session::execute);
 

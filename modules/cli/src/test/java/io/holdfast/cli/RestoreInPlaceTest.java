@@ -90,6 +90,10 @@ class RestoreInPlaceTest {
     assertThat(prepared.code()).as(prepared.err()).isEqualTo(ExitCode.FINE);
     load(PREPARED, backup);
     assertThat(tool.run("verify").out()).contains("nothing found");
+    try (CqlSession session = RunbookTest.connect(cluster.node(0))) {
+      session.execute(
+          "DELETE FROM %s.settings WHERE name = 'store-id' IF EXISTS".formatted(PREPARED));
+    }
     assertThat(tool.run("unlock", "--yes").code()).isEqualTo(ExitCode.FINE);
     try (Application application = start(PREPARED)) {
       for (String stream : STREAMS) {

@@ -222,7 +222,7 @@ public class RunbookTest {
     try (EmbeddedCassandra elsewhere = other.start();
         CqlSession session = connect(elsewhere)) {
       Tool tool = new Tool(elsewhere.contactPoint(), BANK);
-      for (String statement : tool.run("schema", "print").out().split(";\n", -1)) {
+      for (String statement : tool.printSchema().split(";\n", -1)) {
         if (statement.strip().startsWith("CREATE")) {
           session.execute(statement);
         }

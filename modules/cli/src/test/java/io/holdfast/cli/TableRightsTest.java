@@ -31,7 +31,7 @@ class TableRightsTest {
     try (EmbeddedCassandra cassandra = start();
         CqlSession administrator = connect(cassandra)) {
       Tool tool = new Tool(cassandra.contactPoint(), "shop");
-      for (String statement : tool.run("schema", "print").out().strip().split(";\n", -1)) {
+      for (String statement : tool.printSchema().strip().split(";\n", -1)) {
         administrator.execute(statement);
       }
       administrator.execute("CREATE ROLE limited WITH LOGIN = true AND PASSWORD = 'secret'");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -26,6 +28,16 @@ public record Tool(InetSocketAddress cassandra, String keyspace) {
     public JsonNode json() throws JsonProcessingException {
       return new ObjectMapper().readTree(out);
     }
+  }
+
+  /** The option that lets {@code schema print} print a keyspace with one replica. */
+  static final String ONE_REPLICA = "--config=src/test/resources/one-replica.conf";
+
+  /** The CQL that creates the keyspace, with one replica, and its tables. */
+  public String printSchema() {
+    Result printed = run("schema", "print", ONE_REPLICA);
+    assertThat(printed.code()).as(printed.err()).isZero();
+    return printed.out();
   }
 
   /** Runs a command with the options that name the keyspace. */

@@ -127,8 +127,9 @@ public final class EmbeddedCassandraBuilder {
   }
 
   /**
-   * When the node acknowledges a write. Default: {@link CommitLogSync#BATCH} with a {@linkplain
-   * #dataFolder data folder}, otherwise {@link CommitLogSync#PERIODIC}.
+   * When the node acknowledges a write. Default: {@link CommitLogSync#PERIODIC} for a {@link
+   * #disposable} node, otherwise {@link CommitLogSync#BATCH}. Holdfast starts on a periodic node
+   * that is not disposable only with {@code holdfast.cassandra.require-commitlog-sync = off}.
    */
   public EmbeddedCassandraBuilder commitLogSync(CommitLogSync sync) {
     this.commitLogSync = sync;
@@ -198,7 +199,7 @@ public final class EmbeddedCassandraBuilder {
         jars,
         heap,
         startTimeout,
-        commitLogSync == null ? defaultSync(folder) : commitLogSync,
+        commitLogSync == null ? defaultSync() : commitLogSync,
         disposable,
         overrides,
         jvmOptions,
@@ -206,11 +207,11 @@ public final class EmbeddedCassandraBuilder {
   }
 
   /** Follows the {@linkplain #setting settings}, because only the periodic mode takes a period. */
-  private CommitLogSync defaultSync(@Nullable Path folder) {
+  private CommitLogSync defaultSync() {
     String mode = overrides.get("commitlog_sync");
     boolean isPeriodic =
         mode == null
-            ? folder == null || overrides.containsKey("commitlog_sync_period")
+            ? disposable || overrides.containsKey("commitlog_sync_period")
             : mode.contains("periodic");
     return isPeriodic ? CommitLogSync.PERIODIC : CommitLogSync.BATCH;
   }

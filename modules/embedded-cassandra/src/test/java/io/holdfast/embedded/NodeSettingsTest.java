@@ -87,10 +87,12 @@ class NodeSettingsTest {
   }
 
   @Test
-  void aKeptFolderIsDurableUnlessAnotherModeIsChosen() {
+  void aNodeThatCanStartAgainIsDurableUnlessAnotherModeIsChosen() {
     Path kept = Path.of("kept");
     assertThat(sync(EmbeddedCassandra.builder(), kept)).isEqualTo(CommitLogSync.BATCH);
-    assertThat(sync(EmbeddedCassandra.builder(), null)).isEqualTo(CommitLogSync.PERIODIC);
+    assertThat(sync(EmbeddedCassandra.builder(), null)).isEqualTo(CommitLogSync.BATCH);
+    assertThat(sync(EmbeddedCassandra.builder().disposable(), null))
+        .isEqualTo(CommitLogSync.PERIODIC);
     assertThat(
             List.of(
                 EmbeddedCassandra.builder().commitLogSync(CommitLogSync.PERIODIC),

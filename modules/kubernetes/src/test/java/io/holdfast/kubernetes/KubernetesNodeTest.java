@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.internal.query.ToolSystems;
 import io.holdfast.test.FreePort;
 import io.holdfast.test.KubernetesApi;
 import io.holdfast.test.KubernetesApi.State;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Actor systems as pods. Their application never gets ready, so no probe asks for Cassandra. */
 class KubernetesNodeTest {
@@ -87,6 +89,38 @@ class KubernetesNodeTest {
     assertThatThrownBy(() -> PodSettings.of(config("a", setting)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(setting, remedy);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "transport = tls-tcp, ssl.config-ssl-engine.require-mutual-authentication = off"
+      })
+  void refusesRemotingThatAnyPodCanUse(String artery) {
+    assertThatThrownBy(() -> PodSettings.of(unguarded(artery)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("holdfast.kubernetes.remoting-guarded", "tls-tcp");
+  }
+
+  @Test
+  void tlsWithClientCertificatesNeedsNoDeclaredGuard() {
+    assertThat(PodSettings.of(unguarded("transport = tls-tcp")).name()).isEqualTo("a");
+  }
+
+  /** With the default of {@code remoting-guarded}. */
+  private Config unguarded(String artery) {
+    return config("a", "pekko.remote.artery { %s }".formatted(artery))
+        .withoutPath("holdfast.kubernetes.remoting-guarded")
+        .withFallback(ConfigFactory.defaultReference());
+  }
+
+  /** The console in a service reads with such a system. */
+  @Test
+  void aSystemThatReadsBesideANodeIsNoPod() {
+    ActorSystem reading = ToolSystems.startReadOnlyBeside(start("a", ""));
+    systems.add(reading);
+    assertThat(reading.settings().config().getBoolean("holdfast.kubernetes.enabled")).isFalse();
   }
 
   @Test
@@ -271,7 +305,7 @@ class KubernetesNodeTest {
         include classpath("io/holdfast/kubernetes.conf")
         POD_NAME = %s
         POD_IP = "%s"
-        holdfast.kubernetes { port = %s, service-account = "%s" }
+        holdfast.kubernetes { port = %s, service-account = "%s", remoting-guarded = on }
         pekko.remote.artery.canonical.port = 0
         pekko.cluster.jmx.enabled = off
         pekko.coordinated-shutdown.run-by-actor-system-terminate = off

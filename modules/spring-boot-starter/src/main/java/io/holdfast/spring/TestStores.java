@@ -37,12 +37,7 @@ final class TestStores {
   static Config cassandra() {
     CassandraExtension shared = CassandraExtension.shared();
     return ConfigFactory.parseMap(
-            Map.of(
-                "holdfast.cassandra.keyspace",
-                shared.newKeyspaceName(),
-                "holdfast.cassandra.disposable",
-                true),
-            "the test's keyspace")
+            Map.of("holdfast.cassandra.keyspace", shared.newKeyspaceName()), "the test's keyspace")
         .withFallback(shared.config());
   }
 

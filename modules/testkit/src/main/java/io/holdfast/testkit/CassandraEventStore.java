@@ -29,7 +29,7 @@ final class CassandraEventStore {
       }
       # Busy machines are slow. Only a failure takes this long.
       holdfast {
-        cassandra { connect.timeout = 1 minute, disposable = on }
+        cassandra.connect.timeout = 1 minute
         event-store { cluster-timeout = 1 minute, append-timeout = 3 minutes, read-timeout = 3 minutes }
       }
       datastax-java-driver {

@@ -41,7 +41,9 @@ record ContainerNode(CassandraContainer container, InetSocketAddress contactPoin
     CassandraContainer container =
         new CassandraContainer(DockerImageName.parse(image).asCompatibleSubstituteFor("cassandra"))
             .withEnv("MAX_HEAP_SIZE", HEAP)
-            .withEnv("HEAP_NEWSIZE", NEW_HEAP);
+            .withEnv("HEAP_NEWSIZE", NEW_HEAP)
+            // Holdfast then accepts the image's periodic commit log.
+            .withEnv("JVM_EXTRA_OPTS", "-Dcassandra.holdfast.disposable=true");
     container.waitingFor(new CqlWaitStrategy(container));
     try {
       container.start();

@@ -145,7 +145,7 @@ final class CassandraConnection {
             settings,
             demands,
             reads,
-            new CommitLogSyncCheck(system, settings),
+            new CommitLogSyncCheck(system, settings, ReadOnlyUse.isOf(system)),
             fitness,
             new Agreement(
                 (ExtendedActorSystem) system, settings.store(), fitness, writes, this::tables),

@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.pekko.PekkoVersion;
+import io.holdfast.internal.settings.KubernetesModule;
 import io.holdfast.internal.settings.Section;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +49,7 @@ final class CassandraConnections implements Extension {
       return known;
     }
     PekkoVersion.check();
+    KubernetesModule.requireIfEnabled(system.settings().config());
     CassandraSettings settings = CassandraSettings.of(system.settings().config(), store);
     for (CassandraStorage other : byStore.values()) {
       if (other.keyspace().equals(settings.keyspace())) {

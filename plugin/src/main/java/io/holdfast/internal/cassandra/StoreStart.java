@@ -87,8 +87,7 @@ final class StoreStart {
         setup
             .tablesComplete()
             .thenCompose(done -> Statements.prepare(session, settings, Schema.TABLES));
-    return checkCommitLog()
-        .thenCompose(durable -> checkAndCompleteSchema())
+    return checkAndCompleteSchema(checkCommitLog())
         .thenCompose(found -> recordUse(found, statements))
         .thenCompose(this::beginChecks)
         .thenCompose(this::enter);
@@ -99,8 +98,8 @@ final class StoreStart {
     return parts.commitLogSync().atStart(session);
   }
 
-  private CompletionStage<Found> checkAndCompleteSchema() {
-    return (isReadOnly ? setup.runReadOnly(heldLock) : setup.run(heldLock))
+  private CompletionStage<Found> checkAndCompleteSchema(CompletionStage<Void> durable) {
+    return (isReadOnly ? setup.runReadOnly(heldLock) : setup.run(heldLock, durable))
         .thenCompose(
             found -> new DriverCheck(session, settings).requireSchema().thenApply(read -> found));
   }
@@ -110,7 +109,8 @@ final class StoreStart {
         new Requests(
             session, settings, setup.inLimits(), /* isShared= */ false, measurements::report);
     return StoreIdentity.read(new SetupRequests(session, settings), settings.keyspace())
-        .thenCompose(store -> setup.recordUse(found, store).thenApply(recorded -> store))
+        .thenCompose(store ->
+            setup.recordUse(found, store, ToolUse.isOf(system)).thenApply(recorded -> store))
         .thenCombine(statements, (store, all) -> new Prepared(found, store, all, unchecked));
   }
 

@@ -7,6 +7,8 @@ import io.holdfast.cassandra.SessionSetup;
 import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.ReadOnlyUse;
+import io.holdfast.internal.cassandra.ToolUse;
+import io.holdfast.internal.settings.KubernetesModule;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +70,7 @@ public final class ToolSystems {
 
   public static ActorSystem start(Config given, List<Setup> uses) {
     Config config = settings(given, ConfigFactory.defaultReference());
-    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config));
+    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config), new ToolUse());
     for (Setup use : uses) {
       setup = setup.and(use);
     }
@@ -84,6 +86,8 @@ public final class ToolSystems {
                 "pekko.stdout-loglevel",
                 "OFF",
                 "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook",
+                "off",
+                KubernetesModule.ENABLED,
                 "off"));
     // An application's settings of Pekko may name classes that are not here.
     return own.withFallback(given.withoutPath("pekko")).withFallback(reference).resolve();

@@ -66,6 +66,8 @@ public final class WriterSystem implements AutoCloseable {
             .withFallback(
                 ConfigFactory.parseString(
                     """
+                    # The benchmarks choose the mode of the commit log.
+                    holdfast.cassandra.require-commitlog-sync = off
                     pekko {
                       loggers = ["org.apache.pekko.event.slf4j.Slf4jLogger"]
                       logging-filter = "org.apache.pekko.event.slf4j.Slf4jLoggingFilter"

@@ -5,80 +5,113 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import com.datastax.oss.driver.api.core.CqlSession;
+import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.JournalSystem;
+import io.holdfast.it.fixtures.LoggedWarnings;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.journal.HoldfastHealthCheck;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
-import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.slf4j.LoggerFactory;
 
 /**
- * The shared Cassandra has {@code commitlog_sync: periodic}. {@link NodeOutageTest} tries a durable
- * node, and {@link ThreeReplicasTest} several nodes.
+ * Starts on a Cassandra with {@code commitlog_sync: periodic} that does not call itself disposable.
+ * {@link NodeOutageTest} tries a durable node, and {@link ThreeReplicasTest} several nodes.
  */
+@Tag("slow")
 @Tag("store")
 class CommitLogSyncTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
   private static final String KEYSPACE = CASSANDRA.newKeyspaceName();
-  static final String REQUIRED = "\nholdfast.cassandra.require-commitlog-sync = on\n";
 
-  @Test
-  void periodicIsAWarningAndAProblemOfAReadyNode() {
-    Logger logger = (Logger) LoggerFactory.getLogger("io.holdfast");
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.list = new CopyOnWriteArrayList<>();
-    log.start();
-    logger.addAppender(log);
-    String patient = "holdfast.health-check.timeout = 30 s";
-    try (JournalSystem journal = JournalSystem.start(CASSANDRA, KEYSPACE, patient)) {
-      journal.store("warned", 1, "1");
-      await()
-          .untilAsserted(() ->
-              assertThat(log.list)
-                  .filteredOn(line -> line.getLevel().equals(Level.WARN))
-                  .extracting(ILoggingEvent::getFormattedMessage)
-                  .anyMatch(line -> line.contains("commitlog_sync = periodic on")));
-      HoldfastHealthCheck check = new HoldfastHealthCheck(journal.system());
-      assertThat(check.recentProblems().get("commitlog-periodic")).contains("batch or group");
-      assertThat(get(check.get())).isTrue();
-    } finally {
-      logger.detachAppender(log);
-    }
+  @AutoClose private static EmbeddedCassandra periodic;
+
+  @BeforeAll
+  static void startCassandra() {
+    periodic =
+        TestConfig.patient(EmbeddedCassandra.builder())
+            .heap("512m")
+            .disposable()
+            .jvmOption("-Dcassandra.holdfast.disposable=false")
+            .start();
+  }
+
+  private static JournalSystem start(String keyspace, String settings) {
+    String contact =
+        "datastax-java-driver.basic.contact-points = [\"127.0.0.1:%s\"]\n"
+            .formatted(periodic.contactPoint().getPort());
+    return JournalSystem.start(CASSANDRA, keyspace, contact + settings);
   }
 
   @Test
-  void theSettingRefusesPeriodicBeforeAnythingIsCreated() {
+  @Tag("essential")
+  void periodicIsRefusedBeforeAnythingIsCreated() {
     String keyspace = CASSANDRA.newKeyspaceName();
-    try (JournalSystem journal = JournalSystem.start(CASSANDRA, keyspace, REQUIRED)) {
+    try (JournalSystem journal = start(keyspace, "")) {
       assertThat(journal.recoveryFailure("refused"))
           .hasMessageContainingAll(
-              "commitlog_sync = periodic",
-              "batch or group",
-              "holdfast.cassandra.require-commitlog-sync");
+              "commitlog_sync = periodic on 127.0.0.1",
+              "commitlog_sync: group",
+              "commitlog_sync_group_window: 1ms",
+              "holdfast.cassandra.require-commitlog-sync = off");
     }
-    String select = "SELECT * FROM system_schema.keyspaces WHERE keyspace_name = ?";
-    assertThat(CASSANDRA.session().execute(select, keyspace).all()).isEmpty();
+    try (CqlSession session =
+        CqlSession.builder()
+            .addContactPoint(periodic.contactPoint())
+            .withLocalDatacenter(periodic.datacenter())
+            .withConfigLoader(TestConfig.driver(""))
+            .build()) {
+      String select = "SELECT * FROM system_schema.keyspaces WHERE keyspace_name = ?";
+      assertThat(session.execute(select, keyspace).all()).isEmpty();
+    }
   }
 
   @Test
-  @Tag("slow")
-  void aNodeThatDoesNotTellItsModeFailsNoStart() throws IOException {
-    try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint())) {
+  void offAcceptsItWithoutAWarning() {
+    try (LoggedWarnings warnings = new LoggedWarnings();
+        JournalSystem journal =
+            start(KEYSPACE, "holdfast.cassandra.require-commitlog-sync = off")) {
+      journal.store("accepted", 1, "1");
+      assertThat(warnings.containing("commitlog_sync")).isEmpty();
+      assertThat(new HoldfastHealthCheck(journal.system()).recentProblems())
+          .doesNotContainKey("commitlog-periodic");
+    }
+  }
+
+  @Test
+  void theCassandraOfTheTestKitNeedsNoSetting() {
+    try (LoggedWarnings warnings = new LoggedWarnings();
+        JournalSystem journal = JournalSystem.start(CASSANDRA, KEYSPACE, "")) {
+      journal.store("disposable", 1, "1");
+      assertThat(warnings.containing("commitlog_sync = periodic")).isEmpty();
+    }
+  }
+
+  /** The running node then learns of the mode, as it does after a change of Cassandra. */
+  @Test
+  void anUnansweredCheckFailsNoStartAndALaterAnswerRaisesTheAlert() throws IOException {
+    try (LoggedWarnings warnings = new LoggedWarnings();
+        CqlGate gate = CqlGate.start(periodic.contactPoint())) {
       gate.holdAnswers(request -> request.cql().contains("commitlog_sync"));
-      try (JournalSystem journal =
-          JournalSystem.start(CASSANDRA, KEYSPACE, gate.settings() + REQUIRED)) {
+      String settings = gate.settings() + "\nholdfast.health-check.timeout = 30 s";
+      try (JournalSystem journal = JournalSystem.start(CASSANDRA, KEYSPACE, settings)) {
         journal.store("unknown", 1, "1");
         assertThat(gate.heldAnswers()).isPositive();
+        assertThat(warnings.containing("commitlog_sync is not checked")).hasSize(1);
         gate.releaseAnswers();
+
+        HoldfastHealthCheck check = new HoldfastHealthCheck(journal.system());
+        await().until(() -> check.recentProblems().containsKey("commitlog-periodic"));
+        assertThat(warnings.containing("commitlog_sync = periodic on")).hasSize(1);
+        assertThat(get(check.get())).isTrue();
+        journal.store("unknown", 2, "2");
       }
     }
   }

@@ -144,7 +144,7 @@ class NodeOutageTest {
 
   @Test
   void aNodeWithAKeptFolderIsDurable() {
-    try (JournalSystem journal = journal(CommitLogSyncTest.REQUIRED)) {
+    try (JournalSystem journal = journal("")) {
       journal.store("durable", 1, "1");
       assertThat(new HoldfastHealthCheck(journal.system()).recentProblems())
           .doesNotContainKey("commitlog-periodic");

@@ -61,7 +61,8 @@ class RaisedReplicationTest {
   }
 
   private JournalSystem start() {
-    return JournalSystem.start(CASSANDRA, keyspace, EveryNode.settings(cluster));
+    String oneReplica = "holdfast.cassandra.schema.replication.replication_factor = 1";
+    return JournalSystem.start(CASSANDRA, keyspace, EveryNode.settings(cluster) + oneReplica);
   }
 
   private void storeWithOneReplica() {

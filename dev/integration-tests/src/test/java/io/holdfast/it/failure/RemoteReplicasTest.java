@@ -64,7 +64,7 @@ class RemoteReplicasTest {
 
   @Test
   void aQuorumOfBothRefusesThePeriodicSyncOfWest() {
-    try (JournalSystem journal = inEast("synced", 1, QUORUM + CommitLogSyncTest.REQUIRED)) {
+    try (JournalSystem journal = inEast("synced", 1, QUORUM)) {
       assertThat(journal.recoveryFailure("actor"))
           .hasMessageContainingAll(
               "commitlog_sync = periodic on " + address(cluster.node(1)), "require-commitlog-sync");
@@ -73,7 +73,8 @@ class RemoteReplicasTest {
 
   @Test
   void aQuorumOfBothRefusesTheLimitOfWest() {
-    String settings = QUORUM + "holdfast.cassandra.schema.create = off";
+    String settings =
+        QUORUM + "holdfast.cassandra { schema.create = off, require-commitlog-sync = off }";
     try (JournalSystem journal = inEast("limited", 1, settings)) {
       assertThat(journal.recoveryFailure("actor"))
           .hasMessageContaining(
@@ -84,8 +85,7 @@ class RemoteReplicasTest {
   /** The tables are missed only after the servers have passed their checks. */
   @Test
   void westDoesNotCountWithoutReplicas() {
-    String settings =
-        QUORUM + CommitLogSyncTest.REQUIRED + "holdfast.cassandra.schema.create = off";
+    String settings = QUORUM + "holdfast.cassandra.schema.create = off";
     try (JournalSystem journal = inEast("eastern", 0, settings)) {
       assertThat(journal.recoveryFailure("actor")).hasMessageContaining("'eastern' lacks");
     }
@@ -93,7 +93,7 @@ class RemoteReplicasTest {
 
   @Test
   void westDoesNotCountForALocalQuorum() {
-    String settings = CommitLogSyncTest.REQUIRED + "holdfast.cassandra.schema.create = off";
+    String settings = "holdfast.cassandra.schema.create = off";
     try (JournalSystem journal = inEast("regional", 1, settings)) {
       assertThat(journal.recoveryFailure("actor")).hasMessageContaining("'regional' lacks");
     }

@@ -22,6 +22,8 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.startup.Durability;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.writerlog.WriterLog;
 import io.holdfast.it.fixtures.CqlGate;
@@ -366,23 +368,38 @@ class ThreeReplicasTest {
 
   @Test
   void asksEveryNodeForItsCommitLogSync() {
-    String[] modes =
+    String[] addresses =
         cassandra.contactPoints().stream()
-            .map(node -> "periodic on " + node.getAddress().getHostAddress() + ":" + node.getPort())
+            .map(node -> node.getAddress().getHostAddress() + ":" + node.getPort())
             .toArray(String[]::new);
-    String settings =
-        "datastax-java-driver.basic.contact-points = [\"%s:%s\"]"
-                .formatted(
-                    a.contactPoint().getAddress().getHostAddress(), a.contactPoint().getPort())
-            + CommitLogSyncTest.REQUIRED
-            + SETTINGS;
-    // A node that is busy with the tables may miss the seconds that it has for its answer.
-    await()
-        .untilAsserted(() -> {
-          try (JournalSystem journal = JournalSystem.start(CASSANDRA, keyspace, settings)) {
-            assertThat(journal.recoveryFailure("refused")).hasMessageContainingAll(modes);
-          }
-        });
+    CassandraSettings settings = CassandraSettings.of(ConfigFactory.load(), "holdfast");
+    try (CqlSession session = connect(a)) {
+      // A node that is busy with the tables may miss the seconds that it has for its answer.
+      await()
+          .untilAsserted(() ->
+              assertThat(get(Durability.read(session, settings)).modes())
+                  .containsOnlyKeys(addresses)
+                  .allSatisfy((address, mode) -> assertThat(mode).isEqualTo("periodic")));
+    }
+  }
+
+  @Test
+  void aNewKeyspaceSurvivesTheLossOfANodeWithoutASetting() {
+    String created = CASSANDRA.newKeyspaceName();
+    List<String> ids = IntStream.range(0, 30).mapToObj(i -> "deposit-" + i).toList();
+    try (JournalSystem journal = journal(a, created, "");
+        CqlSession session = connect(a)) {
+      ids.forEach(id -> journal.store(id, 1, "1"));
+      String select = "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?";
+      assertThat(session.execute(select, created).one().getMap(0, String.class, String.class))
+          .containsOnly(
+              Map.entry("class", "org.apache.cassandra.locator.NetworkTopologyStrategy"),
+              Map.entry(cassandra.datacenter(), "3"));
+      c.pause();
+      for (String id : ids) {
+        await().untilAsserted(() -> assertThat(journal.replay(id).texts()).containsExactly("1"));
+      }
+    }
   }
 
   @Test
@@ -553,7 +570,8 @@ class ThreeReplicasTest {
   @Tag("exhaustive")
   void readsLargeEventsThatAReplicaLacks() {
     String events = CASSANDRA.newKeyspaceName();
-    String settings = "holdfast.cassandra.max-read-bytes = 256 MiB";
+    String settings =
+        "holdfast.cassandra { max-read-bytes = 256 MiB, schema.replication.replication_factor = 1 }";
     try (JournalSystem journal = journal(a, events, settings)) {
       for (int i = 1; i <= 20; i++) {
         journal.store("large", i, "x".repeat(1_000_000));

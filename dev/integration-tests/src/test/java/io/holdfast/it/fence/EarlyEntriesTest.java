@@ -76,9 +76,7 @@ class EarlyEntriesTest {
     return JournalSystem.start(
         CASSANDRA,
         KEYSPACE,
-        through.settings()
-            + settings
-            + "holdfast.cassandra.require-commitlog-sync = on\nholdfast.advanced.feed.settle-delay = 200 ms\n");
+        through.settings() + settings + "holdfast.advanced.feed.settle-delay = 200 ms\n");
   }
 
   @AfterAll

@@ -369,6 +369,7 @@ class SchemaSettingsTest {
     command.addAll(List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.add("-Dholdfast.cassandra.keyspace=" + keyspace);
     command.add("-Dholdfast.cassandra.partition-size=12345");
+    command.add("-Dholdfast.cassandra.schema.replication.replication_factor=1");
     command.addAll(List.of(program));
     File output = File.createTempFile("schema", ".cql");
     try {

@@ -81,8 +81,7 @@ class MonitoringTest {
 
   /** The machine, or the JVM that all tests share, may really have these faults. */
   private static final Set<String> OF_MACHINE =
-      Set.of(
-          "AppendsSlow", "CommitlogPeriodic", "DiskFull", "ErrorsLogged", "FeedBehind", "HeapFull");
+      Set.of("AppendsSlow", "DiskFull", "ErrorsLogged", "FeedBehind", "HeapFull");
 
   private static final Set<String> comparedQueries = new ConcurrentSkipListSet<>();
   private static final Set<String> raisedAlerts = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);

@@ -46,8 +46,9 @@ class KilledFirstStartTest {
 
   /** Cassandra flushes each change of the schema. Here the test does that, except for the last. */
   private void killWhileATableIsOnlyInTheCommitLog() throws Exception {
-    var config =
-        ConfigFactory.load(ConfigFactory.parseString("holdfast.cassandra.keyspace = shop"));
+    String settings =
+        "holdfast.cassandra { keyspace = shop, schema.replication.replication_factor = 1 }";
+    var config = ConfigFactory.load(ConfigFactory.parseString(settings));
     String[] schema = Schema.script(config, "holdfast").split(";\n\n", -1);
     EmbeddedCassandraBuilder builder =
         EmbeddedCassandra.builder()

@@ -95,6 +95,12 @@ public final class ConnectionOptions {
               + " HOLDFAST_PASSWORD).")
   private @Nullable String password;
 
+  @Option(
+      scope = ScopeType.INHERIT,
+      names = "--no-require-commitlog-sync",
+      description = "Write even to a Cassandra that may lose acknowledged events in a crash.")
+  private boolean acceptsLoss;
+
   /**
    * The same options with another keyspace, in the same cluster or in another one.
    *
@@ -107,6 +113,7 @@ public final class ConnectionOptions {
     ConnectionOptions other = new ConnectionOptions();
     other.keyspace = otherKeyspace;
     other.store = store;
+    other.acceptsLoss = acceptsLoss;
     other.contactPoints = otherContactPoints;
     other.file = otherFile == null ? file : otherFile;
     if (otherFile == null) {
@@ -174,6 +181,9 @@ public final class ConnectionOptions {
     }
     if (keyspace != null) {
       options.put(store + ".cassandra.keyspace", keyspace);
+    }
+    if (acceptsLoss) {
+      options.put(store + ".cassandra.require-commitlog-sync", false);
     }
     if (username != null) {
       options.put(AUTHENTICATION + "class", "PlainTextAuthProvider");

@@ -63,6 +63,16 @@ public final class LocalNode implements AutoCloseable {
    *     stores settings for all others
    */
   public static LocalNode start(KeyspaceReader keyspace) {
+    return start(keyspace, keyspace.config());
+  }
+
+  /** Like {@link #start(KeyspaceReader)}, for a command that only reads: any Cassandra will do. */
+  public static LocalNode startToRead(KeyspaceReader keyspace) {
+    var unchecked = Map.of(keyspace.store() + ".cassandra.require-commitlog-sync", "off");
+    return start(keyspace, ConfigFactory.parseMap(unchecked).withFallback(keyspace.config()));
+  }
+
+  private static LocalNode start(KeyspaceReader keyspace, Config config) {
     Optional<UUID> lock = keyspace.usableLock();
     if (!keyspace.isInUse()) {
       throw new IllegalArgumentException(
@@ -72,7 +82,7 @@ public final class LocalNode implements AutoCloseable {
     Config withoutCreation =
         ConfigFactory.parseMap(Map.of(keyspace.store() + ".cassandra.schema.create", "off"));
     return new LocalNode(
-        startSystem(withoutCreation.withFallback(keyspace.config()), lock), new Reads(keyspace));
+        startSystem(withoutCreation.withFallback(config), lock), new Reads(keyspace));
   }
 
   /** Starts one whose connection writes nothing, not even its row in {@code nodes}. */

@@ -88,7 +88,7 @@ final class KeyspaceCopy {
   }
 
   void run(int threads, Consumer<String> progress) {
-    try (LocalNode from = LocalNode.start(source.keyspace());
+    try (LocalNode from = LocalNode.startToRead(source.keyspace());
         WritingNode to = WritingNode.start(target)) {
       StreamCopy copy = new StreamCopy(from, source, to);
       PassRunner runner = new PassRunner(source, threads, progress);

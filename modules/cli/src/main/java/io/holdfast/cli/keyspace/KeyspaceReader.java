@@ -29,7 +29,7 @@ import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.SnapshotsTable;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.cassandra.snapshots.StreamSnapshotsTable;
-import io.holdfast.internal.cassandra.startup.CommitLogSyncModes;
+import io.holdfast.internal.cassandra.startup.Durability;
 import io.holdfast.internal.cassandra.startup.ServerSettings;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.states.DurableStateRow;
@@ -213,8 +213,8 @@ public final class KeyspaceReader implements AutoCloseable {
   }
 
   /** Asks each Cassandra node that takes part in requests. Never fails. */
-  public CompletionStage<CommitLogSyncModes> readCommitLogSync() {
-    return CommitLogSyncModes.read(connection.session(), connection.settings());
+  public CompletionStage<Durability> readDurability() {
+    return Durability.read(connection.session(), connection.settings());
   }
 
   /** Whether nodes with this configuration refuse to start on {@code commitlog_sync: periodic}. */

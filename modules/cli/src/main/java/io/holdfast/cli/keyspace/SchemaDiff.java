@@ -167,10 +167,11 @@ public final class SchemaDiff {
     // This fills the check with the refusals, warnings and tunings that are reported below.
     await(setup.check(check, live.schema(), datacenter));
     if (!live.has(SettingsTable.DEFINITION)) {
-      add(Kind.MISSING, "the tables in keyspace " + settings.keyspace(), schema.createKeyspace());
+      String create = schema.createKeyspace(setup.newReplication(datacenter));
+      add(Kind.MISSING, "the tables in keyspace " + settings.keyspace(), create);
     }
     if (agrees(live.storedValues(), datacenter)) {
-      compareWithLatestVersion(live);
+      compareWithLatestVersion(live, datacenter);
     }
     if (live.has(StoreLockTable.DEFINITION)) {
       checkStoreLock(live);
@@ -207,7 +208,7 @@ public final class SchemaDiff {
   }
 
   /** Reports what a start would add, and the changes of version that need an operator. */
-  private void compareWithLatestVersion(Live live) {
+  private void compareWithLatestVersion(Live live, Optional<String> datacenter) {
     Map<String, String> storedValues = live.storedValues();
     int version =
         storedValues.containsKey(Schema.SCHEMA_VERSION)
@@ -218,7 +219,7 @@ public final class SchemaDiff {
           Kind.WARNING,
           "the keyspace has schema version 1, whose nodes would take new events for rejected ones: stop all of them first");
     }
-    var replicationToRecord = setup.unrecorded(live.schema());
+    var replicationToRecord = setup.unrecorded(live.schema(), datacenter);
     List<Addition> missing =
         Addition.missing(
             settings, live.schema().types().keySet(), storedValues, replicationToRecord);

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
     name = "print",
     description =
         "Prints the CQL that creates the keyspace and its tables. Does not connect. The"
-            + " replication and the partition size come from --config.")
+            + " partition size and the replication, which must be set, come from --config.")
 final class SchemaPrintCommand extends HoldfastCommand {
   /** The result, for other programs. */
   record Script(String cql) {}

@@ -92,7 +92,7 @@ final class ExportCommand extends OneStreamCommand {
     }
     Path target = out;
     Set<String> listed = isIdFile ? IdFile.read(id()) : Set.of();
-    try (LocalNode node = LocalNode.start(keyspace)) {
+    try (LocalNode node = LocalNode.startToRead(keyspace)) {
       return GracefulEnd.run(node.reads()::stop, () -> exportMany(node, listed, target));
     }
   }

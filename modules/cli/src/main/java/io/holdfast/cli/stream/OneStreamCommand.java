@@ -27,7 +27,7 @@ abstract class OneStreamCommand extends KeyspaceCommand {
     if (owner.isEmpty()) {
       return absent(whyMissing(reads));
     }
-    try (LocalNode node = LocalNode.start(keyspace)) {
+    try (LocalNode node = LocalNode.startToRead(keyspace)) {
       return run(node, owner.get());
     }
   }

@@ -55,7 +55,7 @@ final class ErasureCommand extends KeyspaceCommand {
   @Override
   protected int run(KeyspaceReader keyspace) {
     List<Report> reports = new ArrayList<>();
-    try (LocalNode node = LocalNode.start(keyspace)) {
+    try (LocalNode node = LocalNode.startToRead(keyspace)) {
       ErasureLog log = new ErasureLog(node.subjectKeys());
       Optional<Entry> erasure = Answers.get(log.find(subject));
       if (erasure.isEmpty()) {

@@ -32,7 +32,7 @@ final class ListCommand extends KeyspaceCommand {
 
     List<InstanceReport> instances = new ArrayList<>();
     if (!new Reads(keyspace).get(KeyspaceReader::readSubscriptions).isEmpty()) {
-      try (LocalNode node = LocalNode.start(keyspace)) {
+      try (LocalNode node = LocalNode.startToRead(keyspace)) {
         for (Overview subscription : Operations.get(node.operations().list())) {
           subscription
               .retired()

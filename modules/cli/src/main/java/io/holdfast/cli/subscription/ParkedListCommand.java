@@ -14,6 +14,11 @@ final class ParkedListCommand extends SubscriptionCommand {
   private static final int SHOWN_ERROR = 100;
 
   @Override
+  boolean onlyReads() {
+    return true;
+  }
+
+  @Override
   int run(LocalNode node) {
     List<ParkedReport> events =
         ParkedReport.read(node, name()).stream()

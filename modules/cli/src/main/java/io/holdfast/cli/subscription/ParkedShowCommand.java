@@ -27,6 +27,11 @@ final class ParkedShowCommand extends SubscriptionCommand {
   private long version;
 
   @Override
+  boolean onlyReads() {
+    return true;
+  }
+
+  @Override
   int run(LocalNode node) {
     Optional<ParkedEvent> found =
         ParkedReport.read(node, name()).stream()

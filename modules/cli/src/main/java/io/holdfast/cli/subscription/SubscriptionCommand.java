@@ -36,9 +36,14 @@ abstract class SubscriptionCommand extends KeyspaceCommand {
     if (retirement.isPresent() && needsService()) {
       return absent("Subscription '%s': %s.".formatted(name, retirement.get().explanation()));
     }
-    try (LocalNode node = LocalNode.start(keyspace)) {
+    try (LocalNode node =
+        onlyReads() ? LocalNode.startToRead(keyspace) : LocalNode.start(keyspace)) {
       return run(node);
     }
+  }
+
+  boolean onlyReads() {
+    return false;
   }
 
   /** Whether the subscription must exist in Cassandra. */

@@ -9,14 +9,14 @@ import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.cli.restore.LoadedTables;
-import io.holdfast.internal.cassandra.startup.CommitLogSyncModes;
+import io.holdfast.internal.cassandra.startup.Durability;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /**
- * Checks a keyspace, and warns if Cassandra's {@code commitlog_sync} lets it acknowledge writes
- * before they are on disk. The exit code is {@link ExitCode#NEGATIVE} after damage, or if nodes
- * would refuse to start with that setting.
+ * Checks a keyspace, and warns if a setting of Cassandra, such as {@code commitlog_sync}, can lose
+ * events. The exit code is {@link ExitCode#NEGATIVE} after damage, or if nodes would refuse to
+ * start with that setting.
  */
 @Command(
     name = "verify",
@@ -38,9 +38,9 @@ public final class VerifyCommand extends KeyspaceCommand {
   @Override
   protected int run(KeyspaceReader keyspace) {
     Report report = options.verify(keyspace, this::tell);
-    CommitLogSyncModes sync = Answers.get(keyspace.readCommitLogSync());
+    Durability sync = Answers.get(keyspace.readDurability());
     ObjectNode json = report.toJson();
-    sync.byNode().forEach(json.putObject("commitLogSync")::put);
+    sync.modes().forEach(json.putObject("commitLogSync")::put);
     ArrayNode warnings = json.putArray("warnings");
     sync.problem().ifPresent(warnings::add);
     boolean isUncut = LoadedTables.of(new Reads(keyspace)).areUnused();

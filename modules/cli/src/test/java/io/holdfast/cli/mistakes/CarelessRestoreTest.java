@@ -3,6 +3,7 @@ package io.holdfast.cli.mistakes;
 
 import static io.holdfast.cli.Application.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.cli.Application;
 import io.holdfast.cli.Diary;
@@ -13,6 +14,8 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.ActorRef;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -151,11 +154,31 @@ class CarelessRestoreTest {
     List<String> backup = scene.rows("settings");
     scene.replace("settings");
     backup.forEach(row -> scene.execute("INSERT INTO KS.settings JSON ? IF NOT EXISTS", row));
-    assertThat(scene.warningsOfStart()).singleElement().asString().contains("Returning to service");
+    Scene.assertRefused(scene.start(), "restored or cloned", "Returning to service");
+    // A restore in a new cluster repeats the erasures first, so the tool is not refused.
+    assertThat(scene.run(1, "erase ann --yes").out()).contains("nothing was encrypted for: ann");
 
     scene.execute("DELETE FROM KS.settings WHERE name = 'store-id' IF EXISTS");
     scene.run(0, "repair --restored --apply -y");
     assertThat(scene.warningsOfStart()).isEmpty();
+  }
+
+  @Test
+  void withItsIdAfterAMoveThatLostNothing() throws Exception {
+    scene.fill("a");
+    List<String> backup = scene.rows("settings");
+    scene.replace("settings");
+    backup.forEach(row -> scene.execute("INSERT INTO KS.settings JSON ? IF NOT EXISTS", row));
+    try (Application refused = scene.start()) {
+      Throwable refusal = catchThrowable(() -> get(refused.store().ready()));
+      assertThat(refusal).hasMessageContaining("run instead: DELETE");
+      Matcher remedy = Pattern.compile("DELETE .*? IF EXISTS").matcher(refusal.getMessage());
+      assertThat(remedy.find()).isTrue();
+      scene.execute(remedy.group());
+    }
+    try (Application node = scene.start()) {
+      assertThat(node.append("a", 1)).isEqualTo(6);
+    }
   }
 
   @Test

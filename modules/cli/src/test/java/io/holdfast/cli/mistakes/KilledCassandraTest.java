@@ -50,6 +50,7 @@ class KilledCassandraTest {
               """
               datastax-java-driver.basic.contact-points = ["127.0.0.1:%s"]
               datastax-java-driver.basic.load-balancing-policy.local-datacenter = %s
+              holdfast.cassandra.require-commitlog-sync = off
               # The default. A node cannot end its log in such a store.
               pekko.coordinated-shutdown.phases.before-actor-system-terminate.timeout = 5 s
               """
@@ -73,7 +74,8 @@ class KilledCassandraTest {
       Matcher command = Pattern.compile("`holdfast ([^`]+)`").matcher(error);
       assertThat(command.find()).as(error).isTrue();
       Tool tool = new Tool(cassandra.contactPoint(), "shop");
-      Tool.Result result = tool.run((command.group(1) + " --yes").split(" ", -1));
+      Tool.Result result =
+          tool.run((command.group(1) + " --yes --no-require-commitlog-sync").split(" ", -1));
       assertThat(result.code()).as(result.toString()).isZero();
 
       try (Application node = Application.start(config, "shop")) {

@@ -68,7 +68,6 @@ class SecuredCassandraTest {
                 "client_encryption_options",
                 "{enabled: true, optional: true, keystore: '%s', keystore_password: secret}"
                     .formatted(keys))
-            .jvmOption("-Dcassandra.drop_oversized_readrepair_mutations=true")
             .jvmOption("-Dcassandra.auth_bcrypt_gensalt_log2_rounds=4")
             .start();
     // Cassandra creates its superuser after it has begun to listen.
@@ -120,14 +119,12 @@ class SecuredCassandraTest {
   }
 
   @Test
-  void aStartWarnsOfWeakReplicationAndDroppedRepairs() throws Exception {
+  void aStartWarnsOfWeakReplication() throws Exception {
     String alter =
         "ALTER KEYSPACE system_auth WITH replication = {'class': 'NetworkTopologyStrategy', '%s': '2'}"
             .formatted(cluster.datacenter());
     assertThat(Scene.warningsOf(() -> start("")))
         .satisfiesExactly(
-            first -> assertThat(first).contains("drop_oversized"),
-            second -> assertThat(second).contains("drop_oversized"),
             loss -> assertThat(loss).contains("keyspace shop", "2 of 2"),
             growth -> assertThat(growth).contains("keyspace shop", "another data centre"),
             logins -> assertThat(logins).contains(alter, "nodetool repair -full system_auth"));

@@ -109,7 +109,7 @@ class UnfinishedRestoreTest {
   @Test
   void warnsOfWhatIsMissingInANewCluster() throws Exception {
     execute("DROP KEYSPACE KS");
-    for (String statement : run(ExitCode.FINE, "schema print").out().split(";\n", -1)) {
+    for (String statement : tool.printSchema().split(";\n", -1)) {
       if (statement.strip().startsWith("CREATE")) {
         CASSANDRA.session().execute(statement);
       }

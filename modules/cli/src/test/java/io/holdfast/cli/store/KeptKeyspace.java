@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.ColumnDefinition;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.type.codec.registry.CodecRegistry;
+import io.holdfast.internal.reserved.SettingsKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,11 +47,23 @@ final class KeptKeyspace {
     session.setSchemaMetadataEnabled(false); // The driver would wait a second after each table.
     try {
       for (String statement : Files.readString(file).strip().split("(?<=;)\\R", -1)) {
-        session.execute(withTimeOfCopies(statement).replace(NAME, keyspace));
+        session.execute(
+            withTableId(withTimeOfCopies(statement), session, keyspace).replace(NAME, keyspace));
       }
     } finally {
       session.setSchemaMetadataEnabled(null);
     }
+  }
+
+  /** The keyspace stands for the release's own, and not for a clone, which a start refuses. */
+  private static String withTableId(String line, CqlSession session, String keyspace) {
+    if (!line.contains("VALUES ('" + SettingsKeys.ORIGIN)) {
+      return line;
+    }
+    String select =
+        "SELECT id FROM system_schema.tables WHERE keyspace_name = ? AND table_name = 'settings'";
+    Row table = requireNonNull(session.execute(select, keyspace).one());
+    return line.replaceFirst(" [0-9a-f-]{36}'", " " + table.getUuid("id") + "'");
   }
 
   /**

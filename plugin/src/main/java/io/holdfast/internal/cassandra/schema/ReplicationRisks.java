@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.schema;
 
+import static io.holdfast.internal.cassandra.session.Replication.SAFE_REPLICAS;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -30,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * @param datacenter the one whose replicas make a quorum; null for all
  */
 record ReplicationRisks(Map<String, Integer> nodes, @Nullable String datacenter) {
-  private static final int SAFE_REPLICAS = 3;
   private static final String HOW =
       "How to change it: docs/operations/cassandra.md, \"Replication\"";
 

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.stream.IntStream;
 
 /**
@@ -101,11 +100,9 @@ public final class Schema {
     this.settings = settings;
   }
 
-  public String createKeyspace() {
-    StringJoiner options = new StringJoiner(", ", "{", "}");
-    settings.replication().forEach((key, value) -> options.add("'%s': '%s'".formatted(key, value)));
+  public String createKeyspace(Replication replication) {
     return "CREATE KEYSPACE IF NOT EXISTS %s\nWITH replication = %s"
-        .formatted(settings.keyspace(), options);
+        .formatted(settings.keyspace(), replication.cql());
   }
 
   /** The statement that creates each table, by the table's name, in the order of creation. */
@@ -156,23 +153,32 @@ public final class Schema {
    * The replication that {@link #createKeyspace} gives the keyspace. Empty if only Cassandra can
    * tell, because it expands {@code replication_factor} to all data centres that exist.
    */
-  Optional<Replication> newReplication() {
-    Map<String, String> replication = settings.replication();
-    return replication.getOrDefault("class", "").endsWith("NetworkTopologyStrategy")
-            && replication.containsKey("replication_factor")
+  static Optional<Replication> asCreated(Replication replication) {
+    Map<String, String> options = replication.options();
+    return options.getOrDefault("class", "").endsWith("NetworkTopologyStrategy")
+            && options.containsKey("replication_factor")
         ? Optional.empty()
-        : Optional.of(Replication.of(replication));
+        : Optional.of(Replication.of(options));
   }
 
-  /** All statements for the store at this path, as a script for {@code cqlsh}. */
+  /**
+   * All statements for the store at this path, as a script for {@code cqlsh}.
+   *
+   * @throws IllegalArgumentException if the configuration has no replication
+   */
   public static String script(Config config, String store) {
     return new Schema(CassandraSettings.of(config, store)).script();
   }
 
-  String script() {
+  private String script() {
+    String unset =
+        "%s is not set, and printed CQL cannot know Cassandra's nodes. Set it, for example to { class = NetworkTopologyStrategy, datacenter1 = 3 }"
+            .formatted(settings.path("cassandra.schema.replication"));
+    Replication replication =
+        settings.chosenReplication().orElseThrow(() -> new IllegalArgumentException(unset));
     List<String> statements = new ArrayList<>();
-    statements.add(createKeyspace());
-    statements.addAll(createTables(newReplication()).values());
+    statements.add(createKeyspace(replication));
+    statements.addAll(createTables(asCreated(replication)).values());
     statements.addAll(insertSettings());
     return String.join(";\n\n", statements) + ";\n";
   }

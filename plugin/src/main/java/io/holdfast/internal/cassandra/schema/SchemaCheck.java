@@ -56,8 +56,6 @@ public final class SchemaCheck {
   public static final String UNTUNED =
       "Cassandra's default speculative_retry, so reads may wait for seconds when a replica dies";
 
-  static final String DROPS_REPAIRS = "cassandra.drop_oversized_readrepair_mutations";
-
   private static final Pattern ACCORD =
       Pattern.compile("(?m)^ *AND (transactional_mode|transactional_migration_from) = '([a-z_]+)'");
 
@@ -280,14 +278,6 @@ public final class SchemaCheck {
   private String alterKeyspace(Replication replication) {
     return "ALTER KEYSPACE %s WITH replication = %s"
         .formatted(settings.keyspace(), replication.cql());
-  }
-
-  void droppedRepairs(ServerSettings properties) {
-    if (Boolean.parseBoolean(properties.values().get(DROPS_REPAIRS))) {
-      warnings.add(
-          "Cassandra node %s runs with -D%s=true: a large event that one read has shown may vanish. Restart it without this option"
-              .formatted(properties.address(), DROPS_REPAIRS));
-    }
   }
 
   /** Checks the limits of Cassandra's nodes. Nodes with the same limit share a message. */

@@ -87,11 +87,12 @@ public final class SchemaSetup {
    * Fails with an {@link IllegalStateException} that says what is wrong and what to do.
    *
    * @param heldLock the generation of the store's lock, if this node works for its holder
+   * @param durable nothing is created unless this check of Cassandra's nodes succeeds
    */
-  public CompletionStage<Found> run(@Nullable UUID heldLock) {
+  public CompletionStage<Found> run(@Nullable UUID heldLock, CompletionStage<Void> durable) {
     return completedFuture(new DriverCheck(session, settings))
         .thenApply(DriverCheck::run)
-        .thenCompose(datacenter -> setUp(datacenter, heldLock))
+        .thenCompose(datacenter -> setUp(datacenter, heldLock, durable))
         .thenCompose(found -> metadataRead.thenApply(read -> found))
         .whenComplete((found, failure) -> Stages.complete(tablesComplete, null, failure));
   }
@@ -104,14 +105,17 @@ public final class SchemaSetup {
   /** Like {@link #run}, but fails where that would write. */
   public CompletionStage<Found> runReadOnly(@Nullable UUID heldLock) {
     isReadOnly = true;
-    return run(heldLock);
+    return run(heldLock, completedFuture(null));
   }
 
-  private CompletionStage<Found> setUp(Optional<String> datacenter, @Nullable UUID heldLock) {
+  private CompletionStage<Found> setUp(
+      Optional<String> datacenter, @Nullable UUID heldLock, CompletionStage<Void> durable) {
     SchemaCheck findings = new SchemaCheck(settings);
     return LiveSchema.read(requests, settings.keyspace())
         .thenCompose(live ->
             check(findings, live, datacenter)
+                // Both ask each Cassandra node, so an unresponsive one delays the start only once.
+                .thenCompose(checked -> durable)
                 .thenRun(() -> logOrRefuse(findings)) // throws before anything is created
                 .thenCompose(done -> completeSchema(live, datacenter, heldLock)))
         .thenCompose(stored ->
@@ -169,15 +173,22 @@ public final class SchemaSetup {
     return knownCommit;
   }
 
-  /** Stores the rows by which later starts notice a restore. Follows {@link #run}; never fails. */
-  public CompletionStage<Void> recordUse(Found found, StoreIdentity store) {
+  /**
+   * Stores the rows by which later starts notice a restore. Follows {@link #run}. Fails only with
+   * an {@link IllegalStateException}, if a node finds a restored store that has kept its id.
+   */
+  public CompletionStage<Void> recordUse(Found found, StoreIdentity store, boolean isTool) {
     if (isReadOnly) {
       return completedFuture(null);
     }
+    Optional<String> keptId = StoreOrigin.keptId(settings, store, found.stored());
+    if (keptId.isPresent() && !isTool) {
+      return failedFuture(new IllegalStateException(keptId.get()));
+    }
     CompletionStage<Void> commit =
         found.lock().holder() == null ? knownCommit.update(found.stored()) : completedFuture(null);
-    return StoreOrigin.recordOrCompare(requests, settings, store, found.stored())
-        .thenAcceptBoth(commit, (kept, updated) -> kept.ifPresent(LOG::warn));
+    return Stages.all(
+        List.of(StoreOrigin.record(requests, settings, store, found.stored()), commit));
   }
 
   /** Fails with an {@link IllegalStateException} if the store's lock keeps this node out. */
@@ -229,7 +240,8 @@ public final class SchemaSetup {
       LiveSchema live, Map<String, String> stored, Optional<String> datacenter) {
     Set<String> existing = live.types().keySet();
     boolean exists = live.replication() != null;
-    List<Addition> missing = Addition.missing(settings, existing, stored, unrecorded(live));
+    List<Addition> missing =
+        Addition.missing(settings, existing, stored, unrecorded(live, datacenter));
     if (missing.isEmpty()) {
       return completedFuture(null);
     }
@@ -259,14 +271,15 @@ public final class SchemaSetup {
         "Creating {} in keyspace {}, replication {}",
         missing.stream().map(Addition::name).toList(),
         settings.keyspace(),
-        settings.replication());
+        exists ? live.replication() : newReplication(datacenter));
     // Otherwise the driver would read the schema again after each statement, and wait a second for
     // more changes.
     session.setSchemaMetadataEnabled(false);
     return completedFuture(live)
         .thenCompose(old -> exists ? completedFuture(old) : createAndCheck(datacenter))
         // Lists them again: another node may have made the keyspace with another replication.
-        .thenApply(made -> Addition.missing(settings, existing, stored, unrecorded(made)))
+        .thenApply(
+            made -> Addition.missing(settings, existing, stored, unrecorded(made, datacenter)))
         .thenApply(all -> all.stream().map(Addition::statement).toList())
         .thenCompose(all -> changeTables(all).thenApply(changed -> all))
         // Null stands for the configured value. The application may use the session after a
@@ -354,10 +367,9 @@ public final class SchemaSetup {
    * that number, even after the setting is corrected.
    */
   private CompletionStage<AsyncResultSet> createKeyspace(Optional<String> datacenter) {
-    Replication replication = Replication.of(settings.replication());
-    Map<String, Integer> nodes = new HashMap<>();
-    nodes(datacenter)
-        .forEach(node -> nodes.merge(String.valueOf(node.getDatacenter()), 1, Integer::sum));
+    Replication chosen = newReplication(datacenter);
+    Replication replication = Replication.of(chosen.options());
+    Map<String, Integer> nodes = nodes(datacenter);
     // If a data centre does not exist, Cassandra refuses it.
     Replication.Placed placed = replication.place(nodes);
     if (placed.quorum() > placed.possible()) {
@@ -373,7 +385,12 @@ public final class SchemaSetup {
                   datacenter.map(" in the data centre '%s'"::formatted).orElse("")),
           Effect.NONE);
     }
-    return requests.createKeyspace(schema.createKeyspace());
+    return requests.createKeyspace(schema.createKeyspace(chosen));
+  }
+
+  /** The replication for a keyspace that is created now. */
+  public Replication newReplication(Optional<String> datacenter) {
+    return settings.chosenReplication().orElseGet(() -> Replication.forNodes(nodes(datacenter)));
   }
 
   /**
@@ -385,12 +402,7 @@ public final class SchemaSetup {
       SchemaCheck findings, LiveSchema live, Optional<String> datacenter) {
     checkOptions(findings, live, datacenter);
     return RestoreCheck.run(requests, live, findings)
-        .thenCompose(done ->
-            // Both ask each Cassandra node, so an unresponsive one delays the start only once.
-            checkAndKeepLimits(findings)
-                .thenAcceptBoth(
-                    ServerSettings.readProperty(session, settings, SchemaCheck.DROPS_REPAIRS),
-                    (checked, servers) -> servers.forEach(findings::droppedRepairs)))
+        .thenCompose(done -> checkAndKeepLimits(findings))
         .thenCompose(
             done -> live.replication() == null ? completedFuture(null) : checkAccord(findings));
   }
@@ -433,19 +445,24 @@ public final class SchemaSetup {
   }
 
   /** The keyspace's replication, if the comment of {@code settings} has yet to record it. */
-  public Optional<Replication> unrecorded(LiveSchema live) {
+  public Optional<Replication> unrecorded(LiveSchema live, Optional<String> datacenter) {
     Replication now = live.replication();
     return now == null
-        ? schema.newReplication()
+        ? Schema.asCreated(newReplication(datacenter))
         : Optional.of(ofStoredRows(live, now))
             .filter(same -> same.equals(now) && !live.recorded().equals(Optional.of(now)));
   }
 
-  /** The nodes that may have replicas that count. */
-  private List<Node> nodes(Optional<String> datacenter) {
-    return session.getMetadata().getNodes().values().stream()
-        .filter(node -> datacenter.isEmpty() || datacenter.get().equals(node.getDatacenter()))
-        .toList();
+  /** The number of nodes, up or down, in each data centre whose replicas count. */
+  private Map<String, Integer> nodes(Optional<String> datacenter) {
+    Map<String, Integer> nodes = new HashMap<>();
+    for (Node node : session.getMetadata().getNodes().values()) {
+      String name = node.getDatacenter();
+      if (name != null && datacenter.orElse(name).equals(name)) {
+        nodes.merge(name, 1, Integer::sum);
+      }
+    }
+    return nodes;
   }
 
   private CompletionStage<Void> checkAndKeepLimits(SchemaCheck findings) {

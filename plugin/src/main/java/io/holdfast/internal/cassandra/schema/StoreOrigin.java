@@ -27,31 +27,33 @@ public final class StoreOrigin {
   /**
    * Stores the record if it is missing. Never fails: a node may start on a full disk, or with a
    * role that only reads.
-   *
-   * @return a warning if the store has come into other tables, and has kept its id
    */
-  static CompletionStage<Optional<String>> recordOrCompare(
+  static CompletionStage<Void> record(
       SetupRequests requests,
       CassandraSettings settings,
       StoreIdentity store,
       Map<String, String> stored) {
     String keyspace = settings.keyspace();
-    String name = SettingsKeys.ORIGIN + store.storeId();
-    String own = settings.partitionSize() + " " + store.tableId();
-    if (stored.containsKey(name)) {
-      return completedFuture(
-          own.equals(stored.get(name)) ? Optional.empty() : Optional.of(keptId(store)));
+    if (stored.containsKey(name(store))) {
+      return completedFuture(null);
     }
     return requests
-        .writeAll(List.of(SettingsTable.insert(keyspace, name, own)))
-        .<Optional<String>>thenApply(done -> Optional.empty())
+        .writeAll(List.of(SettingsTable.insert(keyspace, name(store), value(settings, store))))
         .exceptionally(failure -> {
           LOG.info(
               "The origin of keyspace {} is not checked: {}",
               keyspace,
               Stages.unwrap(failure).toString());
-          return Optional.empty();
+          return null;
         });
+  }
+
+  private static String name(StoreIdentity store) {
+    return SettingsKeys.ORIGIN + store.storeId();
+  }
+
+  private static String value(CassandraSettings settings, StoreIdentity store) {
+    return settings.partitionSize() + " " + store.tableId();
   }
 
   /** When the first node used this id of the store, by Cassandra's clock; empty if none has. */
@@ -62,14 +64,21 @@ public final class StoreOrigin {
         .thenApply(row -> row.map(found -> found.getLong(1)));
   }
 
-  private static String keptId(StoreIdentity store) {
-    return ("keyspace '%s' was restored or cloned, but still has the id %s. A reader with an offset from after the"
-            + " backup would skip events. Stop all nodes, and follow docs/operations/recovery.md, \"Returning to service\"."
-            + " If nothing was written after the backup, run instead: %s")
-        .formatted(
-            store.keyspace(),
-            store.storeId(),
-            SettingsTable.delete(store.keyspace(), SettingsKeys.ORIGIN + store.storeId()));
+  /** The reason to refuse a store that has come into other tables, and has kept its id. */
+  static Optional<String> keptId(
+      CassandraSettings settings, StoreIdentity store, Map<String, String> stored) {
+    String recorded = stored.get(name(store));
+    if (recorded == null || recorded.equals(value(settings, store))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("keyspace '%s' was restored or cloned, but still has the id %s. A reader with an offset from after the"
+                + " backup would skip events. Stop all nodes, and follow docs/operations/recovery.md, \"Returning to service\"."
+                + " If nothing was written after the backup, run instead: %s")
+            .formatted(
+                store.keyspace(),
+                store.storeId(),
+                SettingsTable.delete(store.keyspace(), name(store))));
   }
 
   /** Throws if the keyspace was used with another partition size than it has now. */

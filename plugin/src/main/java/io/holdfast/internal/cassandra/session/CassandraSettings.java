@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * {@code reference.conf}.
  *
  * @param store the path of the store's sections
- * @param replication the options of the keyspace's replication, as CQL takes them
+ * @param replication the options of the keyspace's replication, as CQL takes them; empty if not set
  * @param feed the journal's setting {@code feed}
  * @param copies the setting {@code feed.copies}
  * @param localRack see {@link LocalRack}; empty for none
@@ -40,7 +40,6 @@ public record CassandraSettings(
     boolean copies,
     boolean createSchema,
     boolean requireCommitLogSync,
-    boolean disposable,
     int partitionSize,
     String driverProfile,
     String localRack,
@@ -79,7 +78,6 @@ public record CassandraSettings(
         ofStore.section("feed").flag("copies"),
         section.flag("schema.create"),
         section.flag("require-commitlog-sync"),
-        section.flag("disposable"),
         section.integer("partition-size", 1, 10_000_000),
         section.text("driver-profile"),
         LocalRack.configuredIn(root),
@@ -106,6 +104,13 @@ public record CassandraSettings(
         ReadSettings.maxReadBytes(section),
         section.integer("max-queued-reads", 0, 1_000_000),
         section.positiveTime("read-queue-timeout"));
+  }
+
+  /** Empty if a start chooses the replication of a new keyspace. */
+  public Optional<Replication> chosenReplication() {
+    return replication.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Replication(new TreeMap<>(replication)));
   }
 
   /** The full path of a key of the store, for messages. */
@@ -138,6 +143,9 @@ public record CassandraSettings(
 
   private static Map<String, String> replication(Section section) {
     Map<String, String> options = replicationOptions(section);
+    if (options.isEmpty()) {
+      return options;
+    }
     // Any option besides the class and the factor names a data centre.
     if (options.containsKey(Replication.FACTOR) && options.size() > 2) {
       throw section.refused(
@@ -148,7 +156,6 @@ public record CassandraSettings(
     }
     String must =
         "a class and what it needs, as in { class = NetworkTopologyStrategy, datacenter1 = 3 }";
-    // This adds the default. One in reference.conf would be merged with the application's options.
     return Replication.completed(options)
         .orElseThrow(() -> section.refused(REPLICATION, options.toString(), must))
         .options();

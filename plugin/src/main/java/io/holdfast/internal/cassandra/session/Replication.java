@@ -25,6 +25,9 @@ public record Replication(TreeMap<String, String> options) {
   private static final String SIMPLE = "SimpleStrategy";
   static final String FACTOR = "replication_factor";
 
+  /** The fewest replicas whose quorum survives the loss of one. */
+  public static final int SAFE_REPLICAS = 3;
+
   /** The effect of a changed replication on the quorums that wrote the stored rows. */
   public enum Change {
     /** The same rows have the same replicas, as far as our requests count them. */
@@ -45,13 +48,25 @@ public record Replication(TreeMap<String, String> options) {
   }
 
   /**
-   * The replication for the options in {@code schema.replication}. The defaults are {@code
-   * SimpleStrategy} and one replica. Empty if the class is missing, or an option that the class
-   * requires.
+   * The replication if none is configured.
+   *
+   * @param nodes the number of nodes in each data centre whose replicas make a quorum
+   */
+  public static Replication forNodes(Map<String, Integer> nodes) {
+    TreeMap<String, String> options = new TreeMap<>(Map.of(CLASS, NETWORK_TOPOLOGY));
+    nodes.forEach(
+        (name, count) -> options.put(name, Integer.toString(Math.min(SAFE_REPLICAS, count))));
+    return new Replication(options);
+  }
+
+  /**
+   * The replication for the options in {@code schema.replication}. A factor alone means {@code
+   * SimpleStrategy}, and that class alone one replica. Empty if the class is missing, or an option
+   * that the class requires.
    */
   static Optional<Replication> completed(Map<String, String> options) {
     TreeMap<String, String> all = new TreeMap<>(options);
-    if (Set.of(FACTOR).containsAll(all.keySet())) { // No option, or only the factor.
+    if (all.keySet().equals(Set.of(FACTOR))) {
       all.put(CLASS, SIMPLE);
     }
     String strategy = String.valueOf(all.get(CLASS));

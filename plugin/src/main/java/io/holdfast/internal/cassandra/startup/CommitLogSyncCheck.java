@@ -10,18 +10,20 @@ import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
- * Warns of Cassandra nodes that acknowledge writes before they are on disk, or refuses a start with
- * them. A node that cannot be asked never fails a start, or no start would survive the loss of a
- * replica. It is logged, and asked again. The result also guides how writes are grouped into
- * requests, through {@link #waitsForDisk}. Thread-safe.
+ * Refuses a start if a Cassandra node has an {@link UnsafeSetting}. A node that cannot be asked
+ * never fails a start, or no start would survive the loss of a replica.
+ *
+ * <p>A running node keeps asking for {@code commitlog_sync}, and only reports an unsafe mode:
+ * otherwise one added Cassandra node could stop a whole service. The mode also guides how writes
+ * are grouped into requests, through {@link #waitsForDisk}. Thread-safe.
  */
 public final class CommitLogSyncCheck {
   private static final Logger LOG = LoggerFactory.getLogger(CommitLogSyncCheck.class);
@@ -37,34 +39,44 @@ public final class CommitLogSyncCheck {
 
   private final ActorSystem system;
   private final CassandraSettings settings;
+  private final boolean isRequired;
   private volatile Sync sync = Sync.NOT_ASKED;
 
-  /** The nodes that could not be asked the last time. */
   @GuardedBy("this")
-  private List<String> unchecked = List.of();
+  private boolean hasWarned;
 
-  public CommitLogSyncCheck(ActorSystem system, CassandraSettings settings) {
+  /**
+   * @param isReadOnly whether the actor system acknowledges no writes, and so is never refused
+   */
+  public CommitLogSyncCheck(ActorSystem system, CassandraSettings settings, boolean isReadOnly) {
     this.system = system;
     this.settings = settings;
+    this.isRequired = settings.requireCommitLogSync() && !isReadOnly;
   }
 
   /**
-   * Completes when the start may go on: at once, unless a durable mode is required. Fails with an
-   * {@link IllegalStateException} if the start is refused.
+   * Completes when the start may go on. Fails with an {@link IllegalStateException} if the start is
+   * refused.
    */
   public CompletionStage<Void> atStart(CqlSession session) {
-    if (!settings.disposable()) {
-      DirectCommitLog.warning(session, settings).thenAccept(found -> found.ifPresent(LOG::warn));
+    if (!isRequired) {
+      lookAtMode(session);
+      return completedFuture(null);
     }
-    CompletionStage<CommitLogSyncModes> read = askNodes(session);
-    return settings.requireCommitLogSync() ? read.thenAccept(this::require) : completedFuture(null);
+    return Durability.read(session, settings).thenApply(this::keepMode).thenAccept(this::require);
   }
 
-  private void require(CommitLogSyncModes modes) {
-    if (modes.problem().isPresent()) {
+  private void require(Durability found) {
+    Optional<String> problem = found.problem();
+    if (problem.isPresent()) {
       throw new IllegalStateException(
-          "%s. To accept that risk, set %s = off"
-              .formatted(modes.problem().get(), settings.path("cassandra.require-commitlog-sync")));
+          "%s. If this data may be lost, set %s = off instead; the command-line tool takes --no-require-commitlog-sync"
+              .formatted(problem.get(), settings.path("cassandra.require-commitlog-sync")));
+    }
+    if (!found.unknown().isEmpty()) {
+      LOG.warn(
+          "commitlog_sync is not checked on the Cassandra nodes {}: they do not answer, or this role lacks SELECT on the keyspace system_views",
+          found.unknown());
     }
   }
 
@@ -72,11 +84,13 @@ public final class CommitLogSyncCheck {
   public Cancellable watch(CqlSession session) {
     return system
         .scheduler()
-        .scheduleWithFixedDelay(INTERVAL, INTERVAL, () -> askNodes(session), system.dispatcher());
+        .scheduleWithFixedDelay(INTERVAL, INTERVAL, () -> lookAtMode(session), system.dispatcher());
   }
 
-  private CompletionStage<CommitLogSyncModes> askNodes(CqlSession session) {
-    return CommitLogSyncModes.read(session, settings).thenApply(this::report);
+  private void lookAtMode(CqlSession session) {
+    Durability.read(session, settings, List.of(UnsafeSetting.UNSYNCED_LOG))
+        .thenApply(this::keepMode)
+        .thenAccept(this::report);
   }
 
   /** Whether the nodes have been asked, and none is known to acknowledge writes before a sync. */
@@ -84,26 +98,21 @@ public final class CommitLogSyncCheck {
     return sync == Sync.DURABLE;
   }
 
-  private synchronized CommitLogSyncModes report(CommitLogSyncModes modes) {
-    Sync before = sync;
+  private synchronized Durability keepMode(Durability found) {
     // A node that does not answer may be the periodic one.
-    boolean staysPeriodic = before == Sync.PERIODIC && !modes.unknown().isEmpty();
-    sync = modes.problem().isPresent() || staysPeriodic ? Sync.PERIODIC : Sync.DURABLE;
+    boolean staysPeriodic = sync == Sync.PERIODIC && !found.unknown().isEmpty();
+    sync = found.isPeriodic() || staysPeriodic ? Sync.PERIODIC : Sync.DURABLE;
+    return found;
+  }
 
-    if (modes.problem().isPresent() && !settings.disposable()) {
-      String problem = modes.problem().get();
-      Measurements.get(system).report(Problem.COMMITLOG_PERIODIC, problem);
-      if (before != Sync.PERIODIC) {
-        LOG.warn(problem);
+  private synchronized void report(Durability found) {
+    Optional<String> problem = found.problem();
+    if (isRequired && problem.isPresent()) {
+      if (!hasWarned) {
+        LOG.warn("{}. Until then, no further node starts", problem.get());
       }
+      Measurements.get(system).report(Problem.COMMITLOG_PERIODIC, problem.get());
     }
-    if (!unchecked.containsAll(modes.unknown())) {
-      LOG.atLevel(settings.requireCommitLogSync() ? Level.WARN : Level.INFO)
-          .log(
-              "commitlog_sync is not checked on the Cassandra nodes {}: they do not answer, or this role must not read system_views.settings",
-              modes.unknown());
-    }
-    unchecked = modes.unknown();
-    return modes;
+    hasWarned = problem.isPresent() || (hasWarned && sync == Sync.PERIODIC);
   }
 }

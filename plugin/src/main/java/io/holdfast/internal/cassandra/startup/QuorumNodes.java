@@ -22,7 +22,7 @@ final class QuorumNodes {
 
   /**
    * The nodes that coordinate requests, and those whose answers can count towards a quorum. The
-   * configured replication counts until the keyspace exists.
+   * configured replication counts until the keyspace exists; without one, all data centres do.
    */
   static List<Node> of(CqlSession session, CassandraSettings settings) {
     Metadata metadata = session.getMetadata();

@@ -3,11 +3,13 @@ package io.holdfast.internal.cassandra.startup;
 
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import java.time.Duration;
 import java.util.Comparator;
@@ -55,19 +57,30 @@ public record ServerSettings(
                 : read(session, settings, SELECT, VALUE, LONG_TIMEOUT));
   }
 
-  /** Reads one setting. Never fails. */
-  static CompletionStage<List<ServerSettings>> readOne(
-      CqlSession session, CassandraSettings settings, List<Node> nodes, String name) {
-    String cql = "%s WHERE name = '%s'".formatted(SELECT, name);
-    return read(session, settings, nodes, cql, VALUE, TIMEOUT);
+  /**
+   * Reads some settings of one node, and the system properties among the names, which begin with
+   * {@code cassandra.}. A value that this role must not read is missing. Never fails.
+   */
+  static CompletionStage<ServerSettings> readNamed(
+      CqlSession session, CassandraSettings settings, Node node, List<String> names) {
+    CompletionStage<List<List<NodeQuery.Cells>>> answers =
+        Stages.results(
+            names,
+            name ->
+                NodeQuery.ask(session, node, statement(selectOne(name), settings), TIMEOUT)
+                    .exceptionallyCompose(ServerSettings::emptyIfDenied));
+    return of(node, answers.thenApply(all -> all.stream().flatMap(List::stream).toList()), VALUE);
   }
 
-  /** Reads a system property of each node's JVM. Never fails. */
-  public static CompletionStage<List<ServerSettings>> readProperty(
-      CqlSession session, CassandraSettings settings, String name) {
-    String cql =
-        "SELECT name, value FROM system_views.system_properties WHERE name = '%s'".formatted(name);
-    return read(session, settings, cql, VALUE, TIMEOUT);
+  private static String selectOne(String name) {
+    return "SELECT name, value FROM system_views.%s WHERE name = '%s'"
+        .formatted(name.startsWith("cassandra.") ? "system_properties" : "settings", name);
+  }
+
+  private static CompletionStage<List<NodeQuery.Cells>> emptyIfDenied(Throwable failure) {
+    return Failures.lacksPermission(Stages.unwrap(failure))
+        ? completedFuture(List.of())
+        : failedFuture(failure);
   }
 
   /** Reads the statements that would create the keyspace and its tables, by name. Never fails. */
@@ -79,31 +92,27 @@ public record ServerSettings(
 
   private static CompletionStage<List<ServerSettings>> read(
       CqlSession session, CassandraSettings settings, String cql, String column, Duration timeout) {
-    return read(session, settings, QuorumNodes.of(session, settings), cql, column, timeout);
-  }
-
-  private static CompletionStage<List<ServerSettings>> read(
-      CqlSession session,
-      CassandraSettings settings,
-      List<Node> asked,
-      String cql,
-      String column,
-      Duration timeout) {
-    // One page, because Cassandra builds all the several hundred rows again for each page.
-    SimpleStatement select =
-        SimpleStatement.newInstance(cql)
-            .setConsistencyLevel(settings.consistency().level)
-            .setPageSize(Integer.MAX_VALUE);
+    SimpleStatement select = statement(cql, settings);
     List<Node> nodes =
-        asked.stream().sorted(Comparator.comparing(ServerSettings::addressOf)).toList();
-    return Stages.results(nodes, node -> ask(session, node, select, column, timeout));
+        QuorumNodes.of(session, settings).stream()
+            .sorted(Comparator.comparing(ServerSettings::addressOf))
+            .toList();
+    return Stages.results(
+        nodes, node -> of(node, NodeQuery.ask(session, node, select, timeout), column));
   }
 
-  private static CompletionStage<ServerSettings> ask(
-      CqlSession session, Node node, SimpleStatement select, String column, Duration timeout) {
+  /** One page, because Cassandra builds all the several hundred rows again for each page. */
+  private static SimpleStatement statement(String cql, CassandraSettings settings) {
+    return SimpleStatement.newInstance(cql)
+        .setConsistencyLevel(settings.consistency().level)
+        .setPageSize(Integer.MAX_VALUE);
+  }
+
+  private static CompletionStage<ServerSettings> of(
+      Node node, CompletionStage<List<NodeQuery.Cells>> answer, String column) {
     String address = addressOf(node);
     boolean coordinates = QuorumNodes.coordinates(node);
-    return NodeQuery.ask(session, node, select, timeout)
+    return answer
         .thenApply(rows -> {
           Map<String, String> values = new HashMap<>();
           rows.forEach(row -> values.put(row.string("name"), row.string(column)));

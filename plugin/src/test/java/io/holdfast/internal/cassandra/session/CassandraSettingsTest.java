@@ -21,8 +21,7 @@ class CassandraSettingsTest {
 
   @Test
   void aReplicationThatIsSetHasNothingOfTheDefault() {
-    assertThat(replication("create = on"))
-        .isEqualTo(Map.of("class", "SimpleStrategy", "replication_factor", "1"));
+    assertThat(replication("create = on")).isEmpty();
     Map<String, String> network = Map.of("class", "NetworkTopologyStrategy", "datacenter1", "3");
     assertThat(replication("replication { class = NetworkTopologyStrategy, datacenter1 = 3 }"))
         .isEqualTo(network);

@@ -131,4 +131,10 @@ class ReplicationTest {
                     (node, method, none) -> place[method.getName().equals("getRack") ? 1 : 0]))
         .toList();
   }
+
+  @Test
+  void withoutASettingEachDataCentreGetsUpToThreeReplicas() {
+    assertThat(Replication.forNodes(Map.of("dc1", 1, "dc2", 2, "dc3", 3, "dc4", 12)))
+        .hasToString("class=NetworkTopologyStrategy, dc1=1, dc2=2, dc3=3, dc4=3");
+  }
 }
