@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.eventstore.RetryUntilReady;
 import io.holdfast.internal.eventstore.StoreBuilder;
-import io.holdfast.internal.eventstore.WholeStreams;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -28,8 +29,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * <ul>
  *   <li>{@link #append} appends one event to a stream.
  *   <li>{@link #appendBatch} appends several events to a stream atomically.
- *   <li>{@link #readStream(String, ReadStreamOptions) readStream} reads a page of events, and
- *       {@link #readWholeStream} all of them.
+ *   <li>{@link #readStream(String, ReadStreamOptions) readStream} reads a stream's events.
  *   <li>{@link #getStreamVersion(String) getStreamVersion} returns a stream's current version.
  *   <li>{@link #streamExists(String) streamExists} checks whether a stream has any events.
  * </ul>
@@ -89,52 +89,44 @@ public interface EventStore {
   CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput input);
 
   /**
-   * Reads a page of events in version order, or in reverse order. A stream that does not exist
-   * reads as empty.
+   * Reads all events of a range, or as many as the limit in the options, in version order or in
+   * reverse order. A stream that does not exist reads as empty.
    *
-   * <p>A page has at most {@code holdfast.event-store.max-read-events} (10,000 by default) events,
-   * even if the limit in the options is higher, and at most {@code max-read-bytes} (by default a
-   * quarter of the node's memory for reads). {@link ReadStreamResult#continueFrom} says where the
-   * next page begins; {@link #streamEvents} reads a range of any length. The limit and {@code
-   * continueFrom} count stored events. The serializer may turn one stored event into several or
-   * none (see {@link io.holdfast.serialization.Upcaster}).
+   * <p>If the limit ends the result, {@link ReadStreamResult#continueFrom} says where to go on. The
+   * limit and {@code continueFrom} count stored events. The serializer may turn one stored event
+   * into several or none (see {@link io.holdfast.serialization.Upcaster}).
    *
    * <p>By default, the read sees every append that was acknowledged before it began, by any node.
    * The options can request a weaker guarantee; see {@link ReadConsistency}.
+   *
+   * @return fails with a {@link RejectedException} if the events are larger than half of the node's
+   *     memory for reads, {@code holdfast.cassandra.max-read-bytes}. Set a lower limit, or use
+   *     {@link #streamEvents}. Fails with an {@link OverloadedException} if they do not fit beside
+   *     those of other long reads
    */
   CompletionStage<ReadStreamResult> readStream(String streamId, ReadStreamOptions options);
 
   /**
-   * Reads a smaller page, for a caller that continues at {@link ReadStreamResult#continueFrom} and
-   * wants to limit memory use. The store's limits apply, too. The default implementation ignores
-   * the size, so a decorator should pass this call on.
+   * Reads one page of a range, for a caller that continues at {@link ReadStreamResult#continueFrom}
+   * and wants to limit memory use. A page also ends at {@code max-read-events} (10,000 by default)
+   * and {@code max-read-bytes} in {@code holdfast.event-store}, even if the options have a higher
+   * limit.
+   *
+   * <p>The default implementation ignores the size, and reads 10,000 events unless the options have
+   * a limit. So a decorator should pass this call on.
    *
    * @param pageBytes the size of events at which the page ends; at least 1. A single event may be
    *     larger
    */
   default CompletionStage<ReadStreamResult> readStream(
       String streamId, ReadStreamOptions options, long pageBytes) {
-    return readStream(streamId, options);
+    int limit = requireNonNull(options, "options").limit().orElse(10_000);
+    return readStream(streamId, options.limit(limit));
   }
 
-  /**
-   * Reads the first page of a stream: up to {@code holdfast.event-store.max-read-events} (10,000 by
-   * default) events. {@link ReadStreamResult#continueFrom} says where the next page begins. To
-   * compute a state from the events, use {@link #readWholeStream}.
-   */
+  /** Reads all events of a stream, like {@link #readStream(String, ReadStreamOptions)}. */
   default CompletionStage<ReadStreamResult> readStream(String streamId) {
     return readStream(streamId, ReadStreamOptions.all());
-  }
-
-  /**
-   * Reads all events of a stream up to the result's {@code currentVersion()}, and holds them in
-   * memory. It makes one call of {@link #readStream(String, ReadStreamOptions, long)} per page.
-   *
-   * @return fails as {@code readStream} does, and with a {@link RejectedException} if the stream
-   *     has more than 1,000,000 events. {@link #streamEvents} reads a stream of any length
-   */
-  default CompletionStage<ReadStreamResult> readWholeStream(String streamId) {
-    return WholeStreams.read(this::readStream, streamId, /* maxEvents= */ 1_000_000);
   }
 
   /**
@@ -272,10 +264,10 @@ public interface EventStore {
   }
 
   /**
-   * Reads events like {@link #readStream}, but as a source with backpressure and without a maximum
-   * number of events. Only a few pages are in memory at a time. The source ends at the version that
-   * the stream had when the source was run. It can be run any number of times, and fails with an
-   * {@link EventStoreException}.
+   * Reads events like {@link #readStream}, but as a source with backpressure, for a range of any
+   * size. Only a few pages are in memory at a time. The source ends at the version that the stream
+   * had when the source was run. It can be run any number of times, and fails with an {@link
+   * EventStoreException}.
    */
   Source<StreamDomainEvent<?>, NotUsed> streamEvents(String streamId, ReadStreamOptions options);
 

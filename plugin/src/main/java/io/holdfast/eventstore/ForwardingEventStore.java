@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * appends. Subclasses must be thread-safe, and must not block.
  *
  * <p>Short forms, such as {@link #readStream(String)}, call the methods that this class declares.
- * To see all paged reads, override both other forms of {@code readStream}. If you change events,
- * keep their tags and their {@linkplain StreamDomainEvent#subject subjects}.
+ * Override both other forms of {@code readStream}: typed streams and deciders read pages. If you
+ * change events, keep their tags and their {@linkplain StreamDomainEvent#subject subjects}.
  */
 // No method is final, because frameworks make their proxies by subclassing.
 public abstract class ForwardingEventStore implements EventStore {

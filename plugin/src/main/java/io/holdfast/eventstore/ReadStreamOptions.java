@@ -50,11 +50,7 @@ public record ReadStreamOptions(
     this(fromVersion, toVersion, limit, reverse, consistency, EventQuery.all());
   }
 
-  /**
-   * All versions in ascending order, linearizable and without a limit. {@link
-   * EventStore#readStream} still ends a page after {@code holdfast.event-store.max-read-events}
-   * (10,000 by default) events; {@link EventStore#streamEvents} does not.
-   */
+  /** All versions in ascending order, linearizable and without a limit. */
   public static ReadStreamOptions all() {
     return ALL;
   }

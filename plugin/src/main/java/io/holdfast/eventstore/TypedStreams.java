@@ -300,9 +300,7 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
     return inStream(
         entityId,
         streamId ->
-            Stages.unwrapped(
-                WholeStreams.read(store::readStream, streamId, Long.MAX_VALUE)
-                    .thenApply(this::typedEvents)));
+            Stages.unwrapped(WholeStreams.read(store, streamId).thenApply(this::typedEvents)));
   }
 
   private TypedEvents<E> typedEvents(ReadStreamResult whole) {

@@ -226,23 +226,23 @@ public record EventStoreSettings(
   }
 
   /**
-   * The setting {@code max-read-bytes} of an event store.
+   * The most bytes of events in an event store's reads, from both settings {@code max-read-bytes}.
    *
-   * @param page the most bytes of events in a page for a reader that continues with the next page
-   * @param result the most bytes of events that {@code readStream} returns; at least {@code page}
-   * @param isAuto whether the application has not chosen a limit, and so may not expect one
+   * @param page for a page that a stream's actor reads
+   * @param largestPage for a page of {@code readStream}; at least {@code page}
+   * @param result for all pages that one {@code readStream} joins; at least {@code largestPage}
    */
-  public record ReadBytes(long page, long result, boolean isAuto) {
+  public record ReadBytes(long page, long largestPage, long result) {
     public static final long AUTO_PAGE = 8 << 20;
 
     static ReadBytes of(Section eventStore, Section cassandra) {
+      // Events count twice, as bytes and as objects. So a result takes up to the whole budget.
+      long result = ReadSettings.maxReadBytes(cassandra) / 2;
       if (!eventStore.text("max-read-bytes").equals("auto")) {
         int bytes = eventStore.bytes("max-read-bytes", 1 << 10, 1 << 30);
-        return new ReadBytes(bytes, bytes, /* isAuto= */ false);
+        return new ReadBytes(bytes, bytes, Math.max(bytes, result));
       }
-      // Events count twice, as bytes and as objects. So a result takes up to half of the budget.
-      long result = Math.max(AUTO_PAGE, ReadSettings.maxReadBytes(cassandra) / 4);
-      return new ReadBytes(AUTO_PAGE, result, /* isAuto= */ true);
+      return new ReadBytes(AUTO_PAGE, Math.max(AUTO_PAGE, result / 2), Math.max(AUTO_PAGE, result));
     }
   }
 }

@@ -13,8 +13,6 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.eventstore.StreamInfo;
-import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.criteria.ClassTypes;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.KeptEvents;
@@ -24,11 +22,12 @@ import io.holdfast.internal.query.MapConcat;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import io.holdfast.serialization.TypeChange;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -39,7 +38,7 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <ol>
  *   <li>Ask the stream's actor for the current version and the size of its rows.
- *   <li>Read the wanted range directly from storage.
+ *   <li>Read the wanted range directly from storage, page by page.
  *   <li>Load the encryption keys for these events, which makes them {@link Ready} to decode.
  *   <li>Decode them, and filter them by their types after upcasting.
  * </ol>
@@ -51,14 +50,18 @@ record DecodedStreams(
     Streams streams,
     StreamInfos infos,
     StreamPages pages,
+    ResultMemory memory,
     EventCodec codec,
     DecodedSources sources,
     Subscriptions subscriptions,
     List<TypeChange> typeChanges,
     EventStoreSettings settings,
     TimeLimit time) {
+  /**
+   * @param pageBytes present if the caller wants only one page
+   */
   CompletionStage<ReadStreamResult> readStream(
-      String streamId, ReadStreamOptions options, long pageBytes) {
+      String streamId, ReadStreamOptions options, OptionalLong pageBytes) {
     requireNonNull(streamId, "streamId");
     requireNonNull(options, "options");
     EventQuery query = QueryTypes.named(options.query(), codec.serializer().payloadClasses());
@@ -66,75 +69,45 @@ record DecodedStreams(
         streamId,
         () -> {
           checkRead(streamId, options, query);
-          if (pageBytes < 1) {
+          if (pageBytes.isPresent() && pageBytes.getAsLong() < 1) {
             throw new RejectedException(
                 streamId,
                 "stream '%s': pageBytes is %s, and must be at least 1"
-                    .formatted(streamId, pageBytes));
+                    .formatted(streamId, pageBytes.getAsLong()));
           }
           TypeSelection types = new TypeSelection(typeChanges, query);
-          return readPage(streamId, options, pageBytes, types)
+          return read(streamId, options, pageBytes, types)
               .exceptionally(failure -> {
                 throw readFailure(streamId, failure);
               });
         });
   }
 
-  private CompletionStage<ReadStreamResult> readPage(
-      String streamId, ReadStreamOptions options, long pageBytes, TypeSelection types) {
-    int maxEvents =
-        Math.min(options.limit().orElse(settings.maxReadEvents()), settings.maxReadEvents());
+  private CompletionStage<ReadStreamResult> read(
+      String streamId, ReadStreamOptions options, OptionalLong pageBytes, TypeSelection types) {
+    int limit = options.limit().orElse(Integer.MAX_VALUE);
+    Instant now = time.clocks().wall().instant(); // All pages apply maxAge to the same moment.
+    BiFunction<StreamReader.Range, Integer, CompletionStage<StreamReader.Page>> page =
+        (range, count) ->
+            pages.read(streamId, range, count, pageBytes.orElse(Long.MAX_VALUE), types, codec);
     EarlyPage early =
         new EarlyPage(
-            stream -> keptRange(options, types, stream),
-            range -> pages.read(streamId, range, maxEvents, pageBytes, types, codec),
-            maxEvents);
+            stream -> keptRange(options, types, stream, now),
+            range -> page.apply(range, limit),
+            pages.maxEvents(limit));
     return early.after(
         infos.sized(streamId, options.consistency(), early::begin),
         () -> streams.system().executionContext(),
-        (found, page) -> {
-          if (options.limit().isEmpty() && pageBytes == Long.MAX_VALUE) {
-            pages.warnIfCut(streamId, page, maxEvents);
+        (found, first) -> {
+          StreamReader.Range range = keptRange(options, types, found, now);
+          DecodedRange decoded = new DecodedRange(streamId, found.info(), range, types, codec);
+          CompletionStage<Void> added = decoded.add(first);
+          if (pageBytes.isEmpty()) {
+            WholeRead whole = new WholeRead(decoded, limit, memory.share(streamId), page);
+            added = added.thenCompose(_ -> whole.after(first));
           }
-          return decodePage(streamId, found, options, types, page);
+          return added.thenApply(_ -> decoded.result());
         });
-  }
-
-  private CompletionStage<ReadStreamResult> decodePage(
-      String streamId,
-      StreamInfos.Sized before,
-      ReadStreamOptions options,
-      TypeSelection types,
-      StreamReader.Page page) {
-    StreamReader.Range range = keptRange(options, types, before);
-    StreamInfo info = StreamInfos.described(streamId, afterRead(before.info(), page));
-    return codec
-        .toDecode(page.events()) // loads their keys
-        .thenApply(withKeys -> readResult(withKeys, types, range, page, info));
-  }
-
-  /** The stream without the events that were deleted while the page was read. */
-  private static StreamReply.Info afterRead(StreamReply.Info info, StreamReader.Page page) {
-    long deletedTo = Math.min(page.foundDeletedTo(), info.version());
-    return deletedTo <= info.deletedTo()
-        ? info
-        : new StreamReply.Info(
-            info.version(), deletedTo, info.closed(), info.metadata(), info.metadataRevision());
-  }
-
-  private static ReadStreamResult readResult(
-      EventCodec withKeys,
-      TypeSelection types,
-      StreamReader.Range range,
-      StreamReader.Page page,
-      StreamInfo stream) {
-    List<StreamDomainEvent<?>> events = new ArrayList<>(page.events().size());
-    for (VersionedEvent event : page.events()) {
-      events.addAll(types.decode(withKeys, stream.streamId(), event, /* offset= */ null));
-    }
-    long nextPageFrom = page.continueFrom().orElse(range.toVersion() + 1);
-    long highestCovered = range.reverse() ? range.toVersion() : nextPageFrom - 1;
-    return new ReadStreamResult(events, page.continueFrom(), stream, highestCovered);
   }
 
   CompletionStage<Optional<StreamDomainEvent<?>>> readLastEvent(
@@ -142,7 +115,7 @@ record DecodedStreams(
     requireNonNull(consistency, "consistency");
     ReadStreamOptions last = ReadStreamOptions.all().reversed().limit(1).consistency(consistency);
     return checked(
-        () -> readStream(streamId, last, Long.MAX_VALUE).thenApply(DecodedStreams::lastPart));
+        () -> readStream(streamId, last, OptionalLong.empty()).thenApply(DecodedStreams::lastPart));
   }
 
   /** The last event after upcasting, which may have dropped the stored event or split it. */
@@ -164,7 +137,8 @@ record DecodedStreams(
           checkRead(streamId, options, query);
           return infos
               .sized(streamId, options.consistency())
-              .thenApply(found -> keptRange(options, types, found).first(limit));
+              .thenApply(found ->
+                  keptRange(options, types, found, time.clocks().wall().instant()).first(limit));
         };
     Source<VersionedEvent, NotUsed> events =
         streams.stored().read(streamId, () -> checked(findRange));
@@ -204,15 +178,15 @@ record DecodedStreams(
   }
 
   /** The wanted versions, without those that are deleted or beyond maxCount or maxAge. */
-  private StreamReader.Range keptRange(
-      ReadStreamOptions options, TypeSelection types, StreamInfos.Sized stream) {
+  private static StreamReader.Range keptRange(
+      ReadStreamOptions options, TypeSelection types, StreamInfos.Sized stream, Instant now) {
     return KeptEvents.range(
             stream.info(),
             options.fromVersion(),
             options.toVersion(),
             options.reverse(),
             types.stored(),
-            time.clocks().wall().instant())
+            now)
         .with(stream.sizes());
   }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Collects one result of {@code readStream} when storage cannot filter exactly, because an event's
+ * Collects one page of {@code readStream} when storage cannot filter exactly, because an event's
  * type is known only after upcasting. It reads and decodes ever larger pages until it has enough
  * wanted events. For example, the limit is 10, and 3 of the first 10 stored events are wanted. It
  * then reads 80 more, then 640, until it has 10. Use each instance once.
@@ -85,15 +85,7 @@ final class SelectedPage {
     if (isFull || page.continueFrom().isEmpty()) {
       return result(page.continueFrom());
     }
-    long next = page.continueFrom().getAsLong();
-    Range rest =
-        new Range(
-            range.reverse() ? range.fromVersion() : next,
-            range.reverse() ? next : range.toVersion(),
-            range.reverse(),
-            range.oldestMillis(),
-            range.filter(),
-            range.sizes());
+    Range rest = range.continuedAt(page.continueFrom().getAsLong());
     return read(rest, count >= MAX_GROWTH ? count : Math.min(MAX_GROWTH, GROWTH_FACTOR * count));
   }
 

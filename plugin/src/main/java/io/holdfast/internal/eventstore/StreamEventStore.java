@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -75,6 +76,7 @@ final class StreamEventStore implements EventStore {
   private final Clocks clocks;
   private final @Nullable Measurements measurements;
   private final EventStoreSettings settings;
+  private final ResultMemory resultMemory; // Shared with all views.
   private final @Nullable Duration callTimeout; // Set by withTimeout; otherwise null.
   private final StreamLimits limits;
   private final TimeLimit time; // Applies callTimeout to all calls but appends and changes.
@@ -101,7 +103,15 @@ final class StreamEventStore implements EventStore {
       Clocks clocks,
       @Nullable Measurements measurements,
       EventStoreSettings settings) {
-    this(config, streams, codec, clocks, measurements, settings, null);
+    this(
+        config,
+        streams,
+        codec,
+        clocks,
+        measurements,
+        settings,
+        new ResultMemory(settings.readBytes().result()),
+        /* callTimeout= */ null);
   }
 
   private StreamEventStore(
@@ -111,6 +121,7 @@ final class StreamEventStore implements EventStore {
       Clocks clocks,
       @Nullable Measurements measurements,
       EventStoreSettings settings,
+      ResultMemory resultMemory,
       @Nullable Duration callTimeout) {
     this.config = config;
     this.streams = streams;
@@ -118,6 +129,7 @@ final class StreamEventStore implements EventStore {
     this.clocks = clocks;
     this.measurements = measurements;
     this.settings = settings;
+    this.resultMemory = resultMemory;
     this.callTimeout = callTimeout;
     this.limits = settings.limits();
     this.time = new TimeLimit(clocks, callTimeout);
@@ -143,6 +155,7 @@ final class StreamEventStore implements EventStore {
             streams,
             infos,
             new StreamPages(streams, settings),
+            resultMemory,
             codec,
             sources,
             subscriptions,
@@ -184,7 +197,14 @@ final class StreamEventStore implements EventStore {
 
   StreamEventStore reading(ContentReading contents) {
     return new StreamEventStore(
-        config, streams, codec.with(contents), clocks, measurements, settings, callTimeout);
+        config,
+        streams,
+        codec.with(contents),
+        clocks,
+        measurements,
+        settings,
+        resultMemory,
+        callTimeout);
   }
 
   DecodedSearch search() {
@@ -208,7 +228,8 @@ final class StreamEventStore implements EventStore {
   }
 
   private StreamEventStore within(Duration timeout) {
-    return new StreamEventStore(config, streams, codec, clocks, measurements, settings, timeout);
+    return new StreamEventStore(
+        config, streams, codec, clocks, measurements, settings, resultMemory, timeout);
   }
 
   /** The appends for one try of {@link UpcastAppends}, limited to the call's remaining time. */
@@ -331,13 +352,13 @@ final class StreamEventStore implements EventStore {
 
   @Override
   public CompletionStage<ReadStreamResult> readStream(String streamId, ReadStreamOptions options) {
-    return readStream(streamId, options, Long.MAX_VALUE);
+    return Stages.unwrapped(reads.readStream(streamId, options, OptionalLong.empty()));
   }
 
   @Override
   public CompletionStage<ReadStreamResult> readStream(
       String streamId, ReadStreamOptions options, long pageBytes) {
-    return Stages.unwrapped(reads.readStream(streamId, options, pageBytes));
+    return Stages.unwrapped(reads.readStream(streamId, options, OptionalLong.of(pageBytes)));
   }
 
   @Override

@@ -88,6 +88,13 @@ public final class StreamReader implements StoredStreams {
       return new Range(version, toVersion, reverse, oldestMillis, filter, sizes);
     }
 
+    /** The rest of the range, from a page's {@link Page#continueFrom}. */
+    public Range continuedAt(long version) {
+      return reverse
+          ? new Range(fromVersion, version, reverse, oldestMillis, filter, sizes)
+          : from(version);
+    }
+
     public boolean isUnfiltered() {
       return oldestMillis == Long.MIN_VALUE && filter == null;
     }

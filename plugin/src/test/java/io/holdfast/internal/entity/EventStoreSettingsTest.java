@@ -12,17 +12,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class EventStoreSettingsTest {
   @Test
-  void letsResultsGrowUnlessTheApplicationSetsTheirLimit() {
+  void letsPagesGrowUnlessTheApplicationSetsTheirLimit() {
     Config defaults =
         ConfigFactory.parseString("holdfast.cassandra.max-read-bytes = 256 MiB")
             .withFallback(ConfigFactory.load());
     assertThat(defaults.getString("holdfast.event-store.max-read-bytes")).isEqualTo("auto");
-    assertThat(EventStoreSettings.of(defaults).readBytes().result()).isEqualTo(64 << 20);
+    assertThat(EventStoreSettings.of(defaults).readBytes().largestPage()).isEqualTo(64 << 20);
 
     Config chosen =
         ConfigFactory.parseString("holdfast.event-store.max-read-bytes = 8 MiB")
             .withFallback(defaults);
-    assertThat(EventStoreSettings.of(chosen).readBytes().result()).isEqualTo(8 << 20);
+    assertThat(EventStoreSettings.of(chosen).readBytes().largestPage()).isEqualTo(8 << 20);
+    assertThat(EventStoreSettings.of(chosen).readBytes().result()).isEqualTo(128 << 20);
   }
 
   @ParameterizedTest

@@ -27,7 +27,7 @@ final class TestSettings {
             "holdfast.event-store", 100, 1_000, 1_000, maxBatchEvents, "nothing", "nothing"),
         maxWriteBytes,
         100,
-        new ReadBytes(1_000_000, 1_000_000, false),
+        new ReadBytes(1_000_000, 1_000_000, 1_000_000),
         WINDOW,
         new EventIndex.Limits(10, 5),
         Duration.ofHours(1),

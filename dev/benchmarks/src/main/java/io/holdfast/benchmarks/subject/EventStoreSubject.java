@@ -201,7 +201,7 @@ public final class EventStoreSubject implements Subject, Appends.Streams {
   /** Returns the number of events. */
   CompletionStage<Long> readFrom(String stream, long version) {
     return store
-        .readStream(stream, ReadStreamOptions.all().fromVersion(version))
+        .readStream(stream, ReadStreamOptions.all().fromVersion(version), Long.MAX_VALUE)
         .thenCompose(read -> {
           long found = read.events().size();
           return read.continueFrom().isPresent()

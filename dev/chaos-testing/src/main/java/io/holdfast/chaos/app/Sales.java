@@ -8,7 +8,6 @@ import io.holdfast.chaos.history.Result;
 import io.holdfast.chaos.history.Stock;
 import io.holdfast.chaos.history.Stock.Changed;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.CommandResult;
@@ -20,9 +19,7 @@ import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -120,18 +117,10 @@ final class Sales {
   }
 
   CompletionStage<Outcome> ledger(String stream) {
-    return ledger(stream, 1, new ArrayList<>());
-  }
-
-  private CompletionStage<Outcome> ledger(String stream, long from, List<Stock.Entry> entries) {
     return store
-        .readStream(stream, ReadStreamOptions.all().fromVersion(from))
-        .thenCompose(page -> {
-          page.events().forEach(event -> entries.add(entry(event)));
-          return page.continueFrom().isPresent()
-              ? ledger(stream, page.continueFrom().getAsLong(), entries)
-              : CompletableFuture.completedFuture(Outcome.ok(new Result.Ledger(entries)));
-        });
+        .readStream(stream)
+        .thenApply(read ->
+            Outcome.ok(new Result.Ledger(read.events().stream().map(Sales::entry).toList())));
   }
 
   private static Stock.Entry entry(StreamDomainEvent<?> event) {

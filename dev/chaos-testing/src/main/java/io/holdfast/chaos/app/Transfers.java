@@ -91,13 +91,11 @@ final class Transfers {
     return store
         .readStream(stream)
         .thenApply(read ->
-            read.continueFrom().isPresent()
-                ? new Outcome.Unavailable("the stream is too long to be added up")
-                : Outcome.ok(
-                    new Result.Balance(
-                        read.events().stream()
-                            .filter(event -> event.type().equals(MOVED))
-                            .mapToLong(event -> ((JsonNode) event.payload()).longValue())
-                            .sum())));
+            Outcome.ok(
+                new Result.Balance(
+                    read.events().stream()
+                        .filter(event -> event.type().equals(MOVED))
+                        .mapToLong(event -> ((JsonNode) event.payload()).longValue())
+                        .sum())));
   }
 }

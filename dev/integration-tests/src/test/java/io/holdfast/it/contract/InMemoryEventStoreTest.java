@@ -6,9 +6,6 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
@@ -33,7 +30,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class InMemoryEventStoreTest extends EventStoreContract {
   private final ActorSystem<Void> system =
@@ -105,9 +101,10 @@ class InMemoryEventStoreTest extends EventStoreContract {
     for (int i = 0; i < 3; i++) {
       get(small.append(AppendEventInput.of("s", "Told", "x".repeat(600))));
     }
-    ReadStreamResult page = get(small.readStream("s"));
+    ReadStreamResult page = get(small.readStream("s", ReadStreamOptions.all(), Long.MAX_VALUE));
     assertThat(page.events()).hasSize(1);
     assertThat(page.continueFrom()).hasValue(2);
+    assertThat(get(small.readStream("s")).events()).hasSize(3);
   }
 
   /** A store with a stream of 12 MB, and this much memory for reads. */
@@ -125,26 +122,9 @@ class InMemoryEventStoreTest extends EventStoreContract {
   }
 
   @Test
-  void warnsWheneverTheMemoryForReadsEndsAResult() {
-    EventStore large = withLargeStream("40 MiB");
-    Logger logger = (Logger) LoggerFactory.getLogger("io.holdfast.internal.eventstore.StreamPages");
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    try {
-      assertThat(get(large.streams("Large", String.class).read("1")).events()).hasSize(60);
-      assertThat(get(large.readStream("Large|1", ReadStreamOptions.all().limit(52))).events())
-          .hasSize(52);
-      assertThat(log.list).isEmpty();
-
-      assertThat(get(large.readStream("Large|1")).continueFrom()).hasValue(53);
-      assertThat(get(large.withTimeout(APPEND_TIMEOUT).readStream("Large|1")).events()).hasSize(52);
-    } finally {
-      logger.detachAppender(log);
-    }
-    assertThat(log.list).hasSize(2);
-    assertThat(log.list.get(0).getFormattedMessage())
-        .contains("52 events", "'Large|1'", "10485760", "holdfast.event-store.max-read-bytes");
+  void aResultMayTakeHalfOfTheMemoryForReads() {
+    assertThat(get(withLargeStream("24 MiB").readStream("Large|1")).events()).hasSize(60);
+    failure(withLargeStream("22 MiB").readStream("Large|1"), RejectedException.class);
   }
 
   @Test
@@ -179,14 +159,14 @@ class InMemoryEventStoreTest extends EventStoreContract {
   }
 
   @Test
-  void theSizeOfAResultDependsOnlyOnValues() {
+  void theSizeOfAPageDependsOnlyOnValues() {
     String path = "holdfast.event-store.max-read-bytes";
     for (String copied :
         List.of("", path + " = " + ConfigFactory.defaultReference().getString(path))) {
       EventStore large = withLargeStream("512 MiB\n" + copied);
       for (long end : List.of(Long.MAX_VALUE, Long.MAX_VALUE - 1)) {
         assertThat(
-                get(large.readStream("Large|1", ReadStreamOptions.all().toVersion(end)))
+                get(large.readStream("Large|1", ReadStreamOptions.all().toVersion(end), 1 << 30))
                     .continueFrom())
             .isEmpty();
       }

@@ -331,7 +331,7 @@ class OperationsOnTwoNodesTest {
   }
 
   @Test
-  void capsAReadWithoutLimitAndStreamsWithoutCap() {
+  void capsOnlyAReadThatAsksForPages() {
     String stream = newStream();
     int count = 2 * MAX_READ_EVENTS + 3;
     fill(stream, count);
@@ -340,13 +340,16 @@ class OperationsOnTwoNodesTest {
     ReadStreamOptions options = ReadStreamOptions.all();
     int reads = 0;
     for (boolean more = true; more; reads++) {
-      ReadStreamResult read = get(store.readStream(stream, options));
+      ReadStreamResult read = get(store.readStream(stream, options, Long.MAX_VALUE));
       paged.addAll(versions(read));
       more = read.continueFrom().isPresent();
       options = options.fromVersion(read.continueFrom().orElse(1));
     }
     assertThat(paged).isEqualTo(range(1, count));
     assertThat(reads).isEqualTo(3);
+    assertThat(versions(get(store.readStream(stream)))).isEqualTo(paged);
+    assertThat(versions(get(other.readStream(stream, ReadStreamOptions.all().reversed()))))
+        .isEqualTo(paged.reversed());
 
     CompletionStage<List<StreamDomainEvent<?>>> streamed =
         other

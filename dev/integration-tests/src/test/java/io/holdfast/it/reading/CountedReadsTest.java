@@ -135,11 +135,12 @@ class CountedReadsTest {
       get(store.append(AppendEventInput.of("compressed", "Noted", "x".repeat(1_000_000))));
     }
 
-    ReadStreamResult forwards = get(store.readStream("compressed"));
+    ReadStreamResult forwards =
+        get(store.readStream("compressed", ReadStreamOptions.all(), Long.MAX_VALUE));
     assertThat(versions(forwards)).containsExactly(1L, 2L, 3L);
     assertThat(forwards.continueFrom()).hasValue(4);
     ReadStreamResult backwards =
-        get(store.readStream("compressed", ReadStreamOptions.all().reversed()));
+        get(store.readStream("compressed", ReadStreamOptions.all().reversed(), Long.MAX_VALUE));
     assertThat(versions(backwards)).containsExactly(5L, 4L, 3L);
     assertThat(backwards.continueFrom()).hasValue(2);
   }

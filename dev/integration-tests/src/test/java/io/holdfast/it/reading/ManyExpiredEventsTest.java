@@ -100,7 +100,7 @@ class ManyExpiredEventsTest {
     append(1, /* minute= */ 70);
     get(store.setStreamMetadata(ID, StreamMetadata.none().withMaxAge(MAX_AGE)));
 
-    assertThat(get(store.readWholeStream(ID)).events())
+    assertThat(get(store.readStream(ID)).events())
         .map(StreamDomainEvent::version)
         .containsExactly(701L, 6_702L);
     var later = store.streamEvents(ID, ReadStreamOptions.all().fromVersion(702));

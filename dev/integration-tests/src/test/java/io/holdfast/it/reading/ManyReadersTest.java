@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.reading;
 
+import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,6 +14,7 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.OverloadedException;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
+import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
@@ -350,14 +352,17 @@ class ManyReadersTest {
 
   @Test
   void aResultIsBoundedInBytes() {
-    ReadStreamResult first = get(store.readStream(LARGE));
+    assertThat(failure(store.readStream(LARGE), RejectedException.class))
+        .hasMessageContainingAll("limit", "streamEvents");
+    assertThat(get(store.readStream(LARGE, ReadStreamOptions.all().limit(6))).events()).hasSize(6);
+    ReadStreamResult first = get(store.readStream(LARGE, ReadStreamOptions.all(), Long.MAX_VALUE));
     assertThat(first.events()).hasSize(3);
     assertThat(first.continueFrom()).hasValue(4);
     List<CompletableFuture<ReadStreamResult>> all =
         IntStream.range(0, READERS)
             .mapToObj(i ->
                 store
-                    .readStream(LARGE, ReadStreamOptions.all().fromVersion(4))
+                    .readStream(LARGE, ReadStreamOptions.all().fromVersion(4), Long.MAX_VALUE)
                     .toCompletableFuture())
             .toList();
     for (CompletableFuture<ReadStreamResult> read : all) {

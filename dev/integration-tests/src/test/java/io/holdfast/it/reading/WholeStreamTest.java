@@ -1,24 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.reading;
 
-import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
-import io.holdfast.eventstore.RejectedException;
-import io.holdfast.internal.eventstore.WholeStreams;
-import io.holdfast.it.fixtures.LoggedWarnings;
 import io.holdfast.it.fixtures.OnBothStores;
 import io.holdfast.serialization.JsonEventSerializer;
-import io.holdfast.test.Patience;
 import java.util.Collections;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** A stream with one event more than a page. */
+/** A stream with one event more than a page, with the default settings. */
 class WholeStreamTest extends OnBothStores {
   record Moved(int pieces) {}
 
@@ -36,36 +31,22 @@ class WholeStreamTest extends OnBothStores {
     return store;
   }
 
-  @Test
-  void aFoldSeesEveryEventOrFails() {
-    EventStore store = withLongStream();
-
-    ReadStreamResult read = get(store.readWholeStream(id));
-
-    assertThat(read.events().stream().mapToInt(one -> one.payloadAs(Moved.class).pieces()).sum())
-        .isZero();
-    assertThat(read.events()).hasSize(10_001);
-    assertThat(read.currentVersion()).isEqualTo(10_001);
-    assertThat(read.continueFrom()).isEmpty();
-    assertThat(failure(WholeStreams.read(store::readStream, id, 10_000), RejectedException.class))
-        .hasMessageContainingAll(id, "10,001", "10,000", "streamEvents");
-    assertThat(get(store.readWholeStream(type + "|none")).events()).isEmpty();
-    failure(store.readWholeStream(""), RejectedException.class);
+  private static int stock(ReadStreamResult read) {
+    return read.events().stream().mapToInt(one -> one.payloadAs(Moved.class).pieces()).sum();
   }
 
   @Test
-  void aReadWithoutALimitWarnsOnceIfItIsCutShort() {
+  void aFoldSeesEveryEventUnlessItAsksForAPage() {
     EventStore store = withLongStream();
-    try (LoggedWarnings log = new LoggedWarnings()) {
-      get(store.readWholeStream(id));
-      get(store.readStream(id, ReadStreamOptions.all().limit(10)));
-      get(store.readStream(id, ReadStreamOptions.all().fromVersion(2)));
-      assertThat(log.containing(type)).isEmpty();
+    ReadStreamOptions all = ReadStreamOptions.all();
 
-      assertThat(get(store.readStream(id)).continueFrom()).hasValue(10_001);
-      get(store.withTimeout(Patience.LIMIT).readStream(id));
+    ReadStreamResult read = get(store.readStream(id));
 
-      assertThat(log.containing(type)).singleElement().asString().contains("readWholeStream");
-    }
+    assertThat(stock(read)).isZero();
+    assertThat(read.currentVersion()).isEqualTo(10_001);
+    assertThat(read.readTo()).isEqualTo(10_001);
+    assertThat(read.continueFrom()).isEmpty();
+    assertThat(stock(get(store.readStream(id, all.limit(20_000))))).isZero();
+    assertThat(get(store.readStream(id, all, Long.MAX_VALUE)).continueFrom()).hasValue(10_001);
   }
 }

@@ -73,7 +73,7 @@ class ChangingStreamsGuideTest {
       Map<String, Long> versions = new HashMap<>();
       for (String source : sources) {
         Blocking.await(store.closeStream(source, ExpectedVersion.any()));
-        for (StreamDomainEvent<?> event : Blocking.await(store.readWholeStream(source)).events()) {
+        for (StreamDomainEvent<?> event : Blocking.await(store.readStream(source)).events()) {
           if (event.payload() instanceof ErasedPayload) continue;
           Set<String> tags = new HashSet<>(event.tags());
           tags.removeIf(tag -> tag.startsWith("holdfast-"));

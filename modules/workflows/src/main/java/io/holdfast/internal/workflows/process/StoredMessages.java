@@ -31,13 +31,7 @@ public record StoredMessages(TypedStreams<Object> streams) {
   /** The message whose envelope has a version; empty if that is deleted, or lost in a restore. */
   public CompletionStage<Optional<StoredMessage>> at(String processId, long version) {
     String id = streams.streamId(processId);
-    return streams
-        .store()
-        .readStream(id, Reads.versions(version - 1, version))
-        .thenCompose(page ->
-            page.continueFrom().isEmpty() // A large message fills a page.
-                ? completedFuture(page.events())
-                : Reads.all(streams.store(), id, Reads.versions(version - 1, version)))
+    return Reads.all(streams.store(), id, Reads.versions(version - 1, version))
         .thenApply(events -> {
           var parts = events.stream().filter(event -> event.version() < version).toList();
           return events.stream()
