@@ -44,7 +44,8 @@ final class AppendAllActor {
   }
 
   private Behavior<AppendAll> behavior() {
-    return Behaviors.receive((context, append) -> {
+    return Behaviors.receive((context, given) -> {
+      AppendAll append = withWidenedConditions(given);
       Map<String, StreamReply.ToAppend> rejected = rejected(append);
       if (rejected.isEmpty()) {
         sendInTurn(append)
@@ -55,6 +56,16 @@ final class AppendAllActor {
       }
       return Behaviors.same();
     });
+  }
+
+  private AppendAll withWidenedConditions(AppendAll append) {
+    return new AppendAll(
+        append.parts().stream()
+            .map(part ->
+                new AppendAll.Part(
+                    part.streamId(), part.events(), readers.widened(part.expectedVersion())))
+            .toList(),
+        append.replyTo());
   }
 
   private CompletionStage<Map<String, StreamReply.ToAppend>> sendInTurn(AppendAll append) {
@@ -95,7 +106,7 @@ final class AppendAllActor {
       limits
           .checkStreamId(part.streamId())
           .or(() -> PendingAppend.checkMessage(limits, part.events(), part.expectedVersion()))
-          .or(() -> readers.check(part.events(), part.expectedVersion()))
+          .or(() -> readers.check(part.events()))
           .ifPresent(problem -> rejected.put(part.streamId(), new StreamReply.Rejected(problem)));
     }
     return rejected;

@@ -67,10 +67,21 @@ final class MessageGate {
     return PluginActors.callback(region, message -> gate.check((ShardingEnvelope<?>) message));
   }
 
-  private void check(ShardingEnvelope<?> envelope) {
+  private void check(ShardingEnvelope<?> given) {
+    var envelope = new ShardingEnvelope<>(given.entityId(), withWidenedCondition(given.message()));
     if (!rejectIfInvalid(envelope)) {
       pass(envelope);
     }
+  }
+
+  private Object withWidenedCondition(Object message) {
+    return switch (message) {
+      case StreamCommand.Append(var event, var condition, var idsDrawnAt, var replyTo) ->
+          new StreamCommand.Append(event, readers.widened(condition), idsDrawnAt, replyTo);
+      case StreamCommand.AppendBatch(var events, var condition, var idsDrawnAt, var replyTo) ->
+          new StreamCommand.AppendBatch(events, readers.widened(condition), idsDrawnAt, replyTo);
+      default -> message;
+    };
   }
 
   /**
@@ -90,7 +101,7 @@ final class MessageGate {
         limits
             .checkStreamId(envelope.entityId())
             .or(() -> append.problem(limits))
-            .or(() -> readers.check(append.events(), append.expectedVersion()));
+            .or(() -> readers.check(append.events()));
     problem.map(StreamReply.Rejected::new).ifPresent(append::refuse);
     return problem.isPresent();
   }

@@ -37,8 +37,8 @@ public final class MessageReaders {
     /** Why its store would not append the event in plaintext. It need not know the event. */
     Optional<String> leak(EventData event);
 
-    /** Why the condition means more to its store than to a stream. */
-    Optional<String> mismatch(ExpectedVersion condition);
+    /** The condition with all stored types that its upcasters may turn into the named ones. */
+    ExpectedVersion widened(ExpectedVersion condition);
   }
 
   @GuardedBy("this")
@@ -73,10 +73,18 @@ public final class MessageReaders {
     }
   }
 
+  /** The condition to send. A stream knows only stored types, and would miss upcast events. */
+  ExpectedVersion widened(ExpectedVersion condition) {
+    ExpectedVersion widened = condition;
+    for (Reader reader : readers) {
+      widened = reader.widened(widened);
+    }
+    return widened;
+  }
+
   /** The reason to reject an append, if any. */
-  Optional<String> check(List<EventData> events, ExpectedVersion condition) {
-    return first(readers, reader -> reader.mismatch(condition))
-        .or(() -> first(events, this::problem));
+  Optional<String> check(List<EventData> events) {
+    return first(events, this::problem);
   }
 
   /** Any store can append an event of a type that none knows, so then all judge its subject. */

@@ -91,15 +91,10 @@ final class MessageChecks implements MessageReaders.Reader {
   }
 
   @Override
-  public Optional<String> mismatch(ExpectedVersion condition) {
-    if (!(condition instanceof ExpectedVersion.NoneMatching none)) {
-      return Optional.empty();
-    }
-    TypeSelection types = new TypeSelection(changes, none.query());
-    return types.isWider()
-        ? Optional.of(
-            "the condition excludes events %s, but a stream compares only stored types, and would miss those that an upcaster converts; exclude events %s, or append with the EventStore"
-                .formatted(none.query(), types.stored()))
-        : Optional.empty();
+  public ExpectedVersion widened(ExpectedVersion condition) {
+    return condition instanceof ExpectedVersion.NoneMatching none
+        ? ExpectedVersion.noneMatching(
+            new TypeSelection(changes, none.query()).stored(), none.afterVersion())
+        : condition;
   }
 }

@@ -225,16 +225,6 @@ class InvalidMessagesTest {
   }
 
   @Test
-  void rejectsAConditionThatMissesFormerTypes() {
-    assertRejected(
-        event("a", "{}"),
-        ExpectedVersion.noneMatching(EventQuery.types("Counted"), 0),
-        "Counted or Tallied");
-    assertAppended(
-        event("a", "{}"), ExpectedVersion.noneMatching(EventQuery.types("Counted", "Tallied"), 0));
-  }
-
-  @Test
   void rejectsAnEventThatIsTooLargeForTheNetwork() {
     EventData large = event("a", '"' + "x".repeat(7 << 20) + '"');
     assertRejected(large, ExpectedVersion.any(), "above the limit");
@@ -244,6 +234,33 @@ class InvalidMessagesTest {
   void rejectsAConditionThatIsTooLargeForTheNetwork() {
     EventQuery query = EventQuery.tags("x".repeat(7 << 20));
     assertRejected(event("a", "{}"), ExpectedVersion.noneMatching(query, 0), "above the limit");
+  }
+
+  @Test
+  void aConditionAlsoExcludesTheTypesThatAreUpcastToItsOwn() {
+    String id = "Order|" + UUID.randomUUID();
+    EventData former = event("former", "Tallied", 1, "{\"count\":2}");
+    ask(0, id, to -> new StreamCommand.Append(former, ExpectedVersion.any(), to));
+    EventData event = event("a", "{}");
+    ExpectedVersion never = ExpectedVersion.noneMatching(EventQuery.types("Counted"), 0);
+    CompletionStage<AppendAll.Reply> all =
+        AskPattern.ask(
+            actors(0).severalStreams(),
+            to -> new AppendAll(List.of(new AppendAll.Part(id, List.of(event), never)), to),
+            Patience.LIMIT,
+            cluster.node(0).system().scheduler());
+
+    assertThat(
+            List.of(
+                get(all).streams().get(id),
+                ask(0, id, to -> new StreamCommand.Append(event, never, to)),
+                ask(1, id, to -> new StreamCommand.AppendBatch(List.of(event), never, to))))
+        .hasOnlyElementsOfType(StreamReply.Conflict.class);
+
+    ExpectedVersion notSince = ExpectedVersion.noneMatching(EventQuery.types("Counted"), 1);
+    assertThat(ask(0, id, to -> new StreamCommand.Append(event, notSince, to)))
+        .isInstanceOf(StreamReply.Appended.class);
+    assertAppended(event, never);
   }
 
   @Test
