@@ -14,5 +14,6 @@ record UpgradeStep(String inChangelog, String text, String replacement) {
   static final List<UpgradeStep> ALL =
       List.of(
           new UpgradeStep(
-              "holdfast.spring.safe-defaults", "holdfast.spring.safe-defaults=true\n", ""));
+              "holdfast.spring.safe-defaults", "holdfast.spring.safe-defaults=true\n", ""),
+          new UpgradeStep("readWholeStream", "readWholeStream(", "readStream("));
 }
