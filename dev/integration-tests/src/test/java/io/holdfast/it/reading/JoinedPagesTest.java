@@ -47,6 +47,17 @@ class JoinedPagesTest {
   /** Runs once, when a read decodes the event "Paused". */
   private final AtomicReference<Runnable> atPause = new AtomicReference<>(() -> {});
 
+  private static class Wrapper extends ForwardingEventStore {
+    Wrapper(EventStore store) {
+      super(store);
+    }
+
+    @Override
+    public ForwardingEventStore withDelegate(EventStore view) {
+      throw new UnsupportedOperationException("these tests make no views of a wrapper");
+    }
+  }
+
   private static EventStore store(String settings, EventSerializer serializer) {
     return InMemoryEventStore.builder(
             ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()))
@@ -199,7 +210,7 @@ class JoinedPagesTest {
     EventStore store = withPagesOf(2);
     append(store, "Told", "Told", "Told");
     EventStore ofPages =
-        new ForwardingEventStore(store) {
+        new Wrapper(store) {
           @Override
           public CompletionStage<ReadStreamResult> readStream(
               String streamId, ReadStreamOptions options, long pageBytes) {
@@ -207,7 +218,7 @@ class JoinedPagesTest {
           }
         };
     EventStore ofRanges =
-        new ForwardingEventStore(store) {
+        new Wrapper(store) {
           @Override
           public CompletionStage<ReadStreamResult> readStream(
               String streamId, ReadStreamOptions options) {
