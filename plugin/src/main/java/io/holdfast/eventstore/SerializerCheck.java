@@ -25,10 +25,6 @@ import org.slf4j.LoggerFactory;
  * join a cluster or write anything. It leaves out snapshots, and the events of persistent actors.
  * It does not run deciders.
  *
- * <p>With the JSON serializers, a renamed field also makes an event unreadable: its class ignores a
- * stored value, and has a field that the event lacks. If you have removed one field and added
- * another, name the removed one in {@code @JsonIgnoreProperties}.
- *
  * @param events how many stored events were checked
  * @param skipped how many of them gave no payload, because they are erased, or because the
  *     serializer drops them, for example for lack of a key
@@ -39,8 +35,8 @@ public record SerializerCheck(long events, long skipped, List<Finding> findings)
    * The unreadable events of one stored type and schema version.
    *
    * @param schemaVersion 0 if the payload is not JSON
-   * @param lacksClass whether they are read, but only as JSON trees, which deciders and typed
-   *     streams refuse. This happens if a class is renamed or removed
+   * @param lacksClass whether they are read, but only as JSON trees or bytes, which deciders and
+   *     typed streams refuse. This happens if a class is renamed or removed
    * @param count how many events are affected
    * @param streamId with {@code version}, one of these events
    * @param reason why that event cannot be read. It may quote an unencrypted payload

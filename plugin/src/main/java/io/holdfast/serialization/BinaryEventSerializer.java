@@ -15,8 +15,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * A serializer for one content type that writes and reads payloads with given functions. It is
- * meant for formats whose classes have their own functions, such as Protobuf. It writes and reads
- * only registered types.
+ * meant for formats whose classes have their own functions, such as Protobuf. It writes only
+ * registered types, and reads others as {@code byte[]}.
  *
  * <pre>{@code
  * EventSerializer protobuf =
@@ -72,7 +72,7 @@ public final class BinaryEventSerializer implements EventSerializer {
   @Override
   public boolean mayReadAs(String type, Class<?> payloadClass) {
     Class<?> read = classes.get(type);
-    return read != null && ClassTypes.overlap(read, payloadClass);
+    return read == null ? payloadClass == byte[].class : ClassTypes.overlap(read, payloadClass);
   }
 
   @Override
@@ -98,8 +98,14 @@ public final class BinaryEventSerializer implements EventSerializer {
 
   @Override
   public List<EventContent> contents(String type, SerializedPayload payload) {
-    requireOwnContentType(type, payload);
+    if (!isReadAsBytes(type, payload)) {
+      requireOwnContentType(type, payload);
+    }
     return List.of(new EventContent(type, payload, /* confidential= */ false));
+  }
+
+  private boolean isReadAsBytes(String type, SerializedPayload payload) {
+    return RawBytes.fit(payload) && !formats.containsKey(type);
   }
 
   private void requireOwnContentType(String type, SerializedPayload payload) {
@@ -112,6 +118,9 @@ public final class BinaryEventSerializer implements EventSerializer {
 
   @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
+    if (isReadAsBytes(type, payload)) {
+      return RawBytes.read(type, payload);
+    }
     requireOwnContentType(type, payload);
     Format<?> format = format(type);
     try {

@@ -140,7 +140,16 @@ public final class CompositeEventSerializer implements EventSerializer {
 
   @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
-    return readerOf(payload).deserialize(type, payload);
+    EventSerializer reader = readerOf(payload);
+    List<TypedPayload> parts = reader.deserialize(type, payload);
+    if (classes.containsKey(type)
+        && !reader.payloadClasses().containsKey(type)
+        && parts.stream().anyMatch(part -> part.payload() instanceof byte[])) {
+      throw SerializationException.withSummary(
+          "event type '%s' is registered, but not for content type '%s'; register it for that, too"
+              .formatted(type, payload.contentType()));
+    }
+    return parts;
   }
 
   private EventSerializer writerOf(Object payload) {

@@ -7,6 +7,7 @@ import static io.holdfast.internal.serialization.EncryptedForms.isEncrypted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.serialization.RegisteredPayloads;
 import io.holdfast.internal.serialization.Tink;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -101,7 +102,7 @@ public final class EncryptingEventSerializer implements EventSerializer {
   @Override
   public SerializedPayload serialize(String type, Object payload) {
     SerializedPayload plain = inner.serialize(type, payload);
-    Optional<String> keyId = keys.keyIdFor(type, payload);
+    Optional<String> keyId = RegisteredPayloads.keyOf(inner, type, payload, keys::keyIdFor);
     if (keyId.isEmpty()) {
       return plain;
     }

@@ -42,14 +42,13 @@ final class Jackson2Binding implements JsonBinding {
   public Object read(byte[] json, Class<?> target) throws IOException {
     return RenamedFields.checked(
         this,
-        target,
         () -> requireNonNullElse(parse(json, target), mapper.nullNode()),
         () -> parse(json, JsonNode.class));
   }
 
   @Override
   public Object convert(JsonNode tree, Class<?> target) throws IOException {
-    return RenamedFields.checked(this, target, () -> bind(tree, target), () -> tree);
+    return RenamedFields.checked(this, () -> bind(tree, target), () -> tree);
   }
 
   private Object bind(JsonNode tree, Class<?> target) throws IOException {

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
@@ -36,7 +37,11 @@ import io.holdfast.internal.serialization.json.RenamedFields;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +77,8 @@ final class Jackson2Rules extends SimpleModule {
   }
 
   private static final class UnknownFields extends DeserializationProblemHandler {
+    private final Map<Class<?>, RenamedFields.Fields> byClass = new ConcurrentHashMap<>();
+
     @Override
     public boolean handleUnknownProperty(
         DeserializationContext context,
@@ -79,10 +86,30 @@ final class Jackson2Rules extends SimpleModule {
         JsonDeserializer<?> deserializer,
         Object beanOrClass,
         String name) {
-      if (deserializer != null && beanOrClass != null && !parser.hasToken(JsonToken.VALUE_NULL)) {
-        RenamedFields.recordUnknown(beanOrClass, name, deserializer::getKnownPropertyNames);
+      if (deserializer instanceof BeanDeserializerBase bean
+          && !parser.hasToken(JsonToken.VALUE_NULL)) {
+        RenamedFields.recordUnknown(
+            byClass.computeIfAbsent(bean.handledType(), _ -> fields(bean, context)), name);
       }
       return false; // Jackson goes on as it is configured.
+    }
+
+    private static RenamedFields.Fields fields(
+        BeanDeserializerBase bean, DeserializationContext context) {
+      Map<String, List<String>> read = new TreeMap<>();
+      bean.properties()
+          .forEachRemaining(property ->
+              read.put(
+                  property.getName(),
+                  property.findAliases(context.getConfig()).stream()
+                      .map(PropertyName::getSimpleName)
+                      .toList()));
+      Set<String> written =
+          context.getConfig().introspect(bean.getValueType()).findProperties().stream()
+              .filter(BeanPropertyDefinition::hasGetter)
+              .map(BeanPropertyDefinition::getName)
+              .collect(Collectors.toSet());
+      return new RenamedFields.Fields(bean.handledType(), read, written);
     }
   }
 

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The default serializer, which writes JSON with Jackson 2. Payloads are classes, records, records
  * of a sealed interface, or {@link JsonNode}. Events of types that are not registered are read as
- * {@link JsonNode}.
+ * {@link JsonNode}, or as {@code byte[]} if they are not JSON.
  *
  * <pre>{@code
  * sealed interface OrderEvent permits OrderPlaced, OrderShipped {}
@@ -129,7 +129,8 @@ public final class JsonEventSerializer implements EventSerializer {
 
   @Override
   public boolean mayReadAs(String type, Class<?> payloadClass) {
-    return ClassTypes.overlap(classes.getOrDefault(type, objects.treeType()), payloadClass);
+    return ClassTypes.overlap(classes.getOrDefault(type, objects.treeType()), payloadClass)
+        || (payloadClass == byte[].class && !classes.containsKey(type));
   }
 
   @Override
@@ -255,12 +256,16 @@ public final class JsonEventSerializer implements EventSerializer {
   /**
    * Reads an event, and converts it to the current schema version with the upcasters.
    *
-   * @throws SerializationException if the content type is not JSON, if the payload does not fit its
-   *     class, if an upcaster fails, or if the schema version is higher than the registered one. In
-   *     the last case, a newer program wrote the event
+   * @throws SerializationException if the type is registered and the payload is not JSON, if the
+   *     payload does not fit its class, if a value would change or a field seems renamed, if an
+   *     upcaster fails, or if the schema version is higher than the registered one. In the last
+   *     case, a newer program wrote the event
    */
   @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
+    if (isReadAsBytes(type, payload)) {
+      return RawBytes.read(type, payload);
+    }
     int schemaVersion = schemaVersionOf(type, payload);
     if (!hasUpcaster(type, schemaVersion)) {
       byte[] bytes = payload.bytes().toArrayUnsafe();
@@ -269,10 +274,16 @@ public final class JsonEventSerializer implements EventSerializer {
     return upcast(type, payload).stream().map(this::bindUpcast).toList();
   }
 
+  private boolean isReadAsBytes(String type, SerializedPayload payload) {
+    return RawBytes.fit(payload)
+        && !classes.containsKey(type)
+        && typeChanges().stream().noneMatch(change -> change.type().equals(type));
+  }
+
   /** Uses no registered class, so it also returns the events that only a newer program can read. */
   @Override
   public List<EventContent> contents(String type, SerializedPayload payload) {
-    return hasUpcaster(type, schemaVersionOf(type, payload))
+    return !isReadAsBytes(type, payload) && hasUpcaster(type, schemaVersionOf(type, payload))
         ? upcast(type, payload).stream().map(this::contentOf).toList()
         : List.of(new EventContent(type, payload, /* confidential= */ false));
   }
@@ -575,6 +586,7 @@ public final class JsonEventSerializer implements EventSerializer {
       }
       LanguageModules.ignoreLazyFields(complete);
       return complete
+          .registerModule(new Jackson2Values())
           .registerModules(modules)
           .registerModule(new Jackson2Rules(foreign, hasDetectedKotlin));
     }

@@ -4,6 +4,7 @@ package io.holdfast.serialization;
 import static io.holdfast.internal.serialization.StoredJson.ordered;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.internal.serialization.LostOrder;
 import io.holdfast.internal.serialization.ObjectFields;
 import io.holdfast.internal.serialization.SameValues;
 import io.holdfast.internal.serialization.ScalaValues;
@@ -14,6 +15,7 @@ import io.holdfast.internal.serialization.json.Language;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -174,6 +176,20 @@ final class JsonLossCheck {
         && !Language.SCALA.has(payload.getClass()) // Its equal collections may differ in fields.
         && SameValues.differ(payload, copy, Constructors::storedFields)) {
       throw differs(written, copy, Constructors::storedFields);
+    }
+    compareOrder(written, copy);
+  }
+
+  private static void compareOrder(Written written, Object copy) {
+    Optional<String> field =
+        StrictWrites.areRequested()
+            ? LostOrder.inState(written.payload(), copy)
+            : LostOrder.inEvent(written.payload(), copy);
+    if (field.isPresent()) {
+      throw SerializationException.withSummary(
+          written.wouldLose(
+              "the order of '%s', because JSON does not say how a collection sorts. Declare the field as a class that sorts, such as SortedMap or EnumSet, and restore any comparator in the constructor. If the order does not matter, name the class in the serializer's allowLoss(…)"
+                  .formatted(field.get())));
     }
   }
 

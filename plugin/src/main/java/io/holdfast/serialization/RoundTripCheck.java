@@ -134,7 +134,8 @@ final class RoundTripCheck {
       String path)
       throws IOException {
     JsonDeserializer<?> deserializer =
-        preset == null ? deserializers.findContextualValueDeserializer(type, null) : preset;
+        Jackson2Values.unchecked(
+            preset == null ? deserializers.findContextualValueDeserializer(type, null) : preset);
     hasOpenTypes |= !readsEveryValue(type, deserializer);
     if (type.isContainerType() || type.isReferenceType()) {
       boolean isStandardContainer =

@@ -84,8 +84,18 @@ class BinaryEventSerializerTest {
         .withMessageContaining("'application/json'")
         .withMessageContaining("'application/protobuf'");
     assertThatExceptionOfType(SerializationException.class)
-        .isThrownBy(() -> serializer.deserialize("ParcelLost", bytes(PROTOBUF)))
-        .withMessageContaining("'ParcelLost' is not registered");
+        .isThrownBy(() -> composite().deserialize("ParcelMoved", bytes("image/png", 7)))
+        .withMessageContaining("'image/png'");
+  }
+
+  @Test
+  void readsATypeThatIsNotRegisteredAsBytes() {
+    for (EventSerializer serializer : new EventSerializer[] {builder().build(), composite()}) {
+      for (String contentType : new String[] {PROTOBUF, "image/png"}) {
+        assertThat(serializer.deserialize("ParcelLost", bytes(contentType, 7)).get(0).payload())
+            .isEqualTo(new byte[] {7});
+      }
+    }
   }
 
   @Test

@@ -71,6 +71,12 @@ class EncryptingEventSerializerTest {
         contentType, ByteString.fromArrayUnsafe(HexFormat.of().parseHex(hex)));
   }
 
+  @Test
+  void encryptsAMapInPlaceOfItsClass() {
+    assertThat(serializer.serialize("Noted", Map.of("text", "hello")))
+        .isEqualTo(serializer.serialize("Noted", HELLO));
+  }
+
   /** The bytes were made by another implementation of HKDF and AES-SIV. */
   @Test
   void writesTheBytesThatWereFixedOnce() {

@@ -775,7 +775,8 @@ class JsonEventSerializerTest {
     assertThat(written(new ConcurrentHashMap<>(linked))).isEqualTo(sorted);
     assertThat(written(linked)).isEqualTo("{\"d\":1,\"b\":1,\"e\":1,\"a\":1,\"c\":1}");
     assertThat(written(Set.of("d", "b", "a", "c"))).isEqualTo("[\"a\",\"b\",\"c\",\"d\"]");
-    assertThat(written(linked.keySet())).isEqualTo("[\"a\",\"b\",\"c\",\"d\",\"e\"]");
+    assertThat(written(linked.keySet())).isEqualTo("[\"d\",\"b\",\"e\",\"a\",\"c\"]");
+    assertThat(written(hashed.keySet())).isEqualTo("[\"a\",\"b\",\"c\",\"d\",\"e\"]");
     assertThat(written(new LinkedHashSet<>(List.of("b", "a")))).isEqualTo("[\"b\",\"a\"]");
     assertThat(written(new TreeSet<>(Set.of(10, 9)))).isEqualTo("[9,10]");
     assertThat(written(Map.of("s", Set.of(new Raised(2), new Raised(1), new Raised(3)))))

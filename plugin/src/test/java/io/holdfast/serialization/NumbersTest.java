@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Numbers in places whose type does not say their class. {@code -Dholdfast.test.seed} repeats a
- * run.
+ * Numbers in places whose type does not say their class, or has changed. {@code
+ * -Dholdfast.test.seed} repeats a run.
  */
 class NumbersTest {
   private static final int NUMBERS = 400;
@@ -146,6 +146,93 @@ class NumbersTest {
       }
     }
     assertThat(faults).as("seed %s", seed).isEmpty();
+  }
+
+  /** Each field stands for the type that a stored number's field has today. */
+  static final class Retyped {
+    public byte asByte;
+    public short asShort;
+    public int asInt;
+    public long asLong;
+    public @Nullable Long asBoxed;
+    public @Nullable BigInteger asBigInteger;
+    public float asFloat;
+    public double asDouble;
+    public @Nullable BigDecimal asDecimal;
+    public @Nullable String asString;
+    public long[] asLongs = {};
+    public float[] asFloats = {};
+    public List<Integer> asList = List.of();
+  }
+
+  /** A field must accept each integer of fewer bits, however it is written. */
+  private record Type(String json, int bits, Function<Retyped, @Nullable Object> get) {}
+
+  private static final List<Type> TYPES =
+      List.of(
+          new Type("asByte\":#", 8, read -> read.asByte),
+          new Type("asShort\":#", 16, read -> read.asShort),
+          new Type("asInt\":#", 32, read -> read.asInt),
+          new Type("asLong\":#", 53, read -> read.asLong),
+          new Type("asBoxed\":#", 53, read -> read.asBoxed),
+          new Type("asBigInteger\":#", 200, read -> read.asBigInteger),
+          new Type("asFloat\":#", 24, read -> read.asFloat),
+          new Type("asDouble\":#", 53, read -> read.asDouble),
+          new Type("asDecimal\":#", 200, read -> read.asDecimal),
+          new Type("asString\":#", 200, read -> read.asString),
+          new Type("asLongs\":[#]", 53, read -> read.asLongs[0]),
+          new Type("asFloats\":[#]", 24, read -> read.asFloats[0]),
+          new Type("asList\":[#]", 32, read -> read.asList.getFirst()));
+
+  @ParameterizedTest
+  @EnumSource
+  void eachKeepsItsValueInAnotherTypeOrIsUnreadable(Serializers jackson) {
+    long seed = Long.getLong("holdfast.test.seed", System.nanoTime());
+    Random random = new Random(seed);
+    List<Number> numbers = new ArrayList<>(List.of(12.99, 12.0, 200, (1L << 53) + 1, 1e300, 1e-60));
+    while (numbers.size() < NUMBERS / 2) {
+      numbers.add(next(random));
+    }
+    EventSerializer serializer = jackson.lossless(Retyped.class);
+    List<String> faults = new ArrayList<>();
+    for (Number number : numbers) {
+      for (Type type : TYPES) {
+        String json = "{\"" + type.json().replace("#", number.toString()) + "}";
+        BigDecimal stored = new BigDecimal(number.toString());
+        try {
+          Object payload = serializer.deserialize("T", Serializers.stored(json)).get(0).payload();
+          Object read = requireNonNull(type.get().apply((Retyped) payload));
+          if (!hasValue(read, stored)) {
+            faults.add(json + " read as " + read);
+          }
+        } catch (SerializationException e) {
+          if (mustRead(type, number, stored)) {
+            faults.add(json + ": " + e.getMessage());
+          }
+        }
+      }
+    }
+    assertThat(faults).as("seed %s", seed).isEmpty();
+  }
+
+  private static boolean mustRead(Type type, Number number, BigDecimal stored) {
+    return (number instanceof Float && type.json().startsWith("asFloat"))
+        || (number instanceof Double && type.json().startsWith("asDouble"))
+        || (stored.stripTrailingZeros().scale() <= 0
+            && stored.toBigInteger().bitLength() < type.bits());
+  }
+
+  /** A binary number may be printed with other digits, but must agree up to the last stored one. */
+  private static boolean hasValue(Object read, BigDecimal stored) {
+    if (read instanceof Float || read instanceof Double) {
+      double value = ((Number) read).doubleValue();
+      if (!Double.isFinite(value)) {
+        return false;
+      } else if (new BigDecimal(value).subtract(stored).abs().compareTo(stored.ulp()) < 0) {
+        return value != 0 || stored.signum() == 0;
+      }
+    }
+    return new BigDecimal(read.toString()).compareTo(stored) == 0;
   }
 
   private static void check(

@@ -347,7 +347,8 @@ final class Folding<S, E> {
       batch.add(new NewEvent<>(/* id= */ null, /* type= */ null, event, metadata, tags));
     }
     if (service.decider instanceof WholeStream<?, ?, ?>) {
-      afterDecisions = model().afterNew(events); // An event that cannot be folded is not stored.
+      // An event that cannot be folded is not stored.
+      afterDecisions = model().afterNew(events.stream().map(destination::asRead).toList());
     } else {
       EventQuery whole = folded.model().query();
       folded
@@ -397,11 +398,17 @@ final class Folding<S, E> {
     folded = holding(events);
     folded =
         afterDecisions == null || appended.events().isEmpty()
-            ? folded.after(events, appended.currentVersion())
+            ? folded.after(asRead(events), appended.currentVersion())
             : folded.evolvedTo(afterDecisions, events, appended.currentVersion());
     appendedEvents = appended.events().size();
     service.states.recordLogged(streamId, appended.currentVersion());
     snapshotAndCache();
+  }
+
+  private List<StreamDomainEvent<?>> asRead(List<StreamDomainEvent<?>> appended) {
+    return appended.stream()
+        .<StreamDomainEvent<?>>map(event -> event.withPayload(destination.asRead(event.payload())))
+        .toList();
   }
 
   private FoldedState<S> holding(List<StreamDomainEvent<?>> events) {

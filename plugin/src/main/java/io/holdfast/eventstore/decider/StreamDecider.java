@@ -46,7 +46,8 @@ public interface StreamDecider<C, S, E> {
 
   /**
    * The state after an event. This function must accept every event that the stream may contain,
-   * because an event that is stored can no longer be refused.
+   * because an event that is stored can no longer be refused. Like other nodes, it gets a new event
+   * as a copy that is read from its serialized form.
    */
   S evolve(S state, E event);
 

@@ -167,6 +167,15 @@ public final class Destination {
     return reached().stream().flatMap(one -> one.store().subjectOf(event).stream());
   }
 
+  /**
+   * A new payload as other nodes will read it: a set, for example, has its stored order. It is the
+   * payload itself if the store is hidden, or would not give back one object of its class.
+   */
+  public Object asRead(Object payload) {
+    List<StreamEventStore> stores = store instanceof StreamEventStore own ? List.of(own) : stores();
+    return stores.isEmpty() ? payload : stores.getFirst().codec().asRead(payload);
+  }
+
   /** Reads the stream past the wrappers, in each store that it reaches. */
   public Source<StreamDomainEvent<?>, NotUsed> read(
       ContentReading contents, ReadStreamOptions options) {

@@ -123,6 +123,22 @@ record EventCodec(
     return encoding().typeOf(event.type(), event.payload());
   }
 
+  /** See {@link Destination#asRead}. */
+  Object asRead(Object payload) {
+    try {
+      List<TypedPayload> read =
+          ErrorsAsExceptions.call(() -> {
+            String type = encoding().typeOf(null, payload);
+            return serializer.deserialize(type, serializer.serialize(type, payload));
+          });
+      return read.size() == 1 && payload.getClass().isInstance(read.getFirst().payload())
+          ? read.getFirst().payload()
+          : payload;
+    } catch (Exception e) { // Its append reports this, unless a wrapper replaces the payload.
+      return payload;
+    }
+  }
+
   /** See {@link EventEncoding#encrypts}. */
   boolean encrypts(String streamId, NewEvent<?> event) {
     return encoding().encrypts(streamId, event.type(), event.payload());

@@ -71,6 +71,7 @@ public record EventEncoding(EventSerializer serializer) {
 
   String typeOf(@Nullable String type, Object payload) {
     if (type != null) {
+      requireKnownVersion(type, payload);
       return type;
     }
     return serializer
@@ -81,6 +82,23 @@ public record EventEncoding(EventSerializer serializer) {
                     .formatted(payload.getClass().getName())));
   }
 
+  /** A map in an earlier form would be stored as the current version, and skip its upcasters. */
+  private void requireKnownVersion(String type, Object payload) {
+    Class<?> registered = serializer.payloadClasses().get(type);
+    if (registered == null
+        || registered.isInstance(payload)
+        || payload instanceof ImportedJson
+        || serializer.typeOf(payload).isPresent()) {
+      return;
+    }
+    int version = serializer.knownTypes().getOrDefault(type, 1);
+    if (version > 1) {
+      throw new IllegalArgumentException(
+          "event type '%s' has %s schema versions, and a %s does not say which one it has; append a %s"
+              .formatted(type, version, payload.getClass().getName(), registered.getName()));
+    }
+  }
+
   /**
    * Whether an event would be encrypted for a subject.
    *
@@ -89,7 +107,7 @@ public record EventEncoding(EventSerializer serializer) {
   boolean encrypts(String streamId, @Nullable String type, Object payload) {
     try {
       return serializer instanceof WithholdingSerializer withSubjects
-          && withSubjects.subjectOf(typeOf(type, payload), payload).isPresent();
+          && withSubjects.subjectOfNew(typeOf(type, payload), payload).isPresent();
     } catch (RuntimeException e) {
       throw rejection(streamId, e);
     }

@@ -23,7 +23,6 @@ import io.holdfast.internal.serialization.json.Jackson;
 import io.holdfast.internal.serialization.json.RenamedFields;
 import io.holdfast.serialization.EventData;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -124,13 +123,8 @@ public final class SerializerScan {
   private void check(EventCodec ready, String streamId, VersionedEvent event) {
     events++;
     try {
-      List<RenamedFields.Renamed> renamed = new ArrayList<>();
       List<StreamDomainEvent<?>> parts =
-          RenamedFields.reportingTo(
-              renamed::add, () -> ready.decode(streamId, event, /* offset= */ null));
-      if (!renamed.isEmpty()) {
-        count(streamId, event, /* lacksClass= */ false, explain(renamed.get(0), event));
-      }
+          RenamedFields.suspecting(() -> ready.decode(streamId, event, /* offset= */ null));
       if (parts.stream().allMatch(part -> part.payload() instanceof ErasedPayload)) {
         skipped++;
       }
@@ -150,22 +144,13 @@ public final class SerializerScan {
     }
   }
 
-  /** A stored name may be the key of a map, so it is quoted only from plain JSON. */
-  private static String explain(RenamedFields.Renamed field, VersionedEvent event) {
-    boolean isPlain = event.event().data().payload().isJson();
-    return "%s ignores %s, and finds no value for %s. If the field was renamed, add an upcaster or @JsonAlias. If it was removed, name it in @JsonIgnoreProperties"
-        .formatted(
-            field.type().getName(),
-            isPlain ? "the stored field '%s'".formatted(field.stored()) : "a stored field",
-            field.missing());
-  }
-
   /** An application's own serializer need not name its types, so its objects count as classes. */
   private boolean lacksClass(StreamDomainEvent<?> event) {
     Object payload = event.payload();
     return !knownTypes.contains(event.type())
         && !event.type().startsWith("holdfast:") // Progress records of 37a8bd50 need no class.
         && (payload instanceof JsonNode
+            || payload instanceof byte[]
             || (Jackson.THREE.isPresent() && Jackson3Trees.isTree(payload)));
   }
 

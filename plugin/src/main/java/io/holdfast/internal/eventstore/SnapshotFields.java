@@ -7,6 +7,8 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.internal.serialization.EncryptedForms;
+import io.holdfast.internal.serialization.LostOrder;
 import io.holdfast.internal.serialization.ObjectFields;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.StoredJson;
@@ -33,20 +35,28 @@ import java.util.stream.Stream;
  * <p>But a field may be missing for a good reason, as when a constructor computes it. The
  * serializer now refuses to lose a value, so such a snapshot is {@link #flagged} when it is saved,
  * and trusted.
+ *
+ * <p>Earlier builds also dropped the comparator of a sorted collection. So a state with such a
+ * collection needs a flag, too.
  */
 final class SnapshotFields {
   private static final String CHECKED = "; fields=checked";
 
+  /** Stands before {@link #CHECKED}, which earlier builds look for at the end. */
+  private static final String ORDERED = "; order=checked";
+
   private SnapshotFields() {}
 
-  /** Reads a state back that was just written, and flags it if its JSON lacks a field. */
+  /** Reads a state back that was just written, and adds the flags that it needs. */
   static SerializedPayload flagged(
       EventSerializer serializer, String type, SerializedPayload state) {
     try {
-      return serializer.deserialize(type, state).stream()
-              .anyMatch(read -> missing(serializer, type, state, read).isPresent())
-          ? new SerializedPayload(state.contentType() + CHECKED, state.bytes())
-          : state;
+      List<TypedPayload> parts = serializer.deserialize(type, state);
+      boolean isSorted = parts.stream().anyMatch(read -> mayLackOrder(state, read));
+      boolean lacksField =
+          parts.stream().anyMatch(read -> missing(serializer, type, state, read).isPresent());
+      String flags = (isSorted ? ORDERED : "") + (lacksField ? CHECKED : "");
+      return new SerializedPayload(state.contentType() + flags, state.bytes());
     } catch (RuntimeException unreadable) {
       return state; // Its readers report this.
     }
@@ -54,28 +64,39 @@ final class SnapshotFields {
 
   /** The state as the serializer has written it. */
   static SerializedPayload unflagged(SerializedPayload stored) {
-    String mime = stored.contentType();
-    return mime.endsWith(CHECKED)
-        ? new SerializedPayload(mime.substring(0, mime.length() - CHECKED.length()), stored.bytes())
-        : stored;
+    return new SerializedPayload(
+        without(ORDERED, without(CHECKED, stored.contentType())), stored.bytes());
+  }
+
+  private static String without(String flag, String mime) {
+    return mime.endsWith(flag) ? mime.substring(0, mime.length() - flag.length()) : mime;
+  }
+
+  private static boolean mayLackOrder(SerializedPayload state, TypedPayload read) {
+    return EncryptedForms.jsonVersion(state) > 0 && LostOrder.isPossibleIn(read.payload());
   }
 
   /**
    * @param writer the store's serializer; writing the state again shows the present schema version
    * @param reader the same with the keys of subjects, which has made {@code read} from {@code data}
-   * @throws SerializationException if a stored state may have lost a field
+   * @throws SerializationException if a stored state may have lost a field or a comparator
    */
   static void requireWhole(
       EventSerializer writer, EventSerializer reader, SerializedSnapshot data, TypedPayload read) {
     String type = data.type();
+    SerializedPayload state = unflagged(data.state());
+    if (!without(CHECKED, data.state().contentType()).endsWith(ORDERED)
+        && mayLackOrder(state, read)) {
+      throw new SerializationException("a sorted collection in it may have lost its comparator");
+    }
     boolean isUpcast = !read.type().equals(type);
     if (data.state().contentType().endsWith(CHECKED) || isUpcast) {
       return;
     }
-    Optional<Field> missing = missing(reader, type, data.state(), read);
+    Optional<Field> missing = missing(reader, type, state, read);
     // If the schema version has changed, an upcaster has supplied the fields.
     if (missing.isPresent()
-        && reader.unwrap(type, data.state()).schemaVersion()
+        && reader.unwrap(type, state).schemaVersion()
             == writer.unwrap(type, writer.serialize(type, read.payload())).schemaVersion()) {
       throw new SerializationException(
           "its JSON lacks the field '%s'".formatted(missing.get().getName()));

@@ -220,7 +220,7 @@ public final class StoreBuilder implements EventStoreBuilder {
         idGenerator,
         new SubjectEncryption(
             withholding,
-            withholding::subjectOf,
+            withholding::subjectOfNew,
             redaction == null ? (type, payload) -> Optional.empty() : redaction,
             keys,
             parsed.limits()));

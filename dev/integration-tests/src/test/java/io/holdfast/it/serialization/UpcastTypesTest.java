@@ -338,7 +338,7 @@ class UpcastTypesTest {
     String stream =
         ExpectedVersion.noneMatching(EventQuery.types("Placed", "Shipped"), 0)
             + ", and is at version 1: event 99 of type '";
-    get(store.append(AppendEventInput.of(stream, "Placed", Map.of())));
+    get(store.append(AppendEventInput.of(stream, new Placed("book"))));
     assertThat(
             get(
                 store.tryAppend(

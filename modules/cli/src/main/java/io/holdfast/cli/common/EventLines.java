@@ -76,15 +76,21 @@ public final class EventLines {
 
   private ObjectNode asJsonOrBytes(EventRow row, EventData data) {
     try {
-      return asJson(row, data);
+      return json.unwrap(data.type(), data.payload()).isJson()
+          ? asJson(row, data)
+          : asBytes(row, data);
     } catch (SerializationException e) {
-      return cloudEvent(
-          row,
-          data.id(),
-          data.type(),
-          data.payload().bytes().toArrayUnsafe(),
-          MetadataJson.read(data.metadata()).with(CONTENT_TYPE, data.payload().contentType()));
+      return asBytes(row, data);
     }
+  }
+
+  private ObjectNode asBytes(EventRow row, EventData data) {
+    return cloudEvent(
+        row,
+        data.id(),
+        data.type(),
+        data.payload().bytes().toArrayUnsafe(),
+        MetadataJson.read(data.metadata()).with(CONTENT_TYPE, data.payload().contentType()));
   }
 
   /** The event of a persistent actor. Its id is unique, as it ends with the sequence number. */

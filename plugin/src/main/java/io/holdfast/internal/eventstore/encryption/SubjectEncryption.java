@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.entity.StreamLimits;
+import io.holdfast.internal.serialization.RegisteredPayloads;
 import io.holdfast.internal.serialization.SubjectPayloads;
 import io.holdfast.internal.serialization.WithheldFailures;
 import io.holdfast.serialization.EventSerializer;
@@ -154,7 +155,18 @@ public final class SubjectEncryption {
       }
     }
 
+    /** A map in place of a registered class gets the form of that class, if there is one. */
     private Optional<SerializedPayload> redact(
+        TypedPayload event, BiFunction<String, Object, Optional<?>> redaction) {
+      List<TypedPayload> read = RegisteredPayloads.asRead(plain, event.type(), event.payload());
+      Optional<SerializedPayload> ofClass =
+          read.size() == 1 && read.getFirst().type().equals(event.type())
+              ? formOf(read.getFirst(), redaction)
+              : Optional.empty();
+      return ofClass.or(() -> formOf(event, redaction));
+    }
+
+    private Optional<SerializedPayload> formOf(
         TypedPayload event, BiFunction<String, Object, Optional<?>> redaction) {
       return Optional.ofNullable(redaction.apply(event.type(), event.payload()))
           .orElseThrow(() ->

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore.encryption;
 
+import io.holdfast.internal.serialization.RegisteredPayloads;
 import io.holdfast.internal.serialization.WithheldFailures;
 import io.holdfast.serialization.EventContent;
 import io.holdfast.serialization.EventSerializer;
@@ -55,6 +56,11 @@ public record WithholdingSerializer(
     return WithheldFailures.call(() -> subjects.apply(type, payload));
   }
 
+  /** The same for a payload that is appended, which may be a map in place of its class. */
+  public Optional<String> subjectOfNew(String type, Object payload) {
+    return WithheldFailures.call(() -> RegisteredPayloads.keyOf(plain, type, payload, subjects));
+  }
+
   @Override
   public Optional<String> typeOf(Object payload) {
     return WithheldFailures.call(() -> plain.typeOf(payload));
@@ -101,7 +107,7 @@ public record WithholdingSerializer(
 
   private boolean mayHaveSubject(String type, Object payload) {
     try {
-      return subjectOf(type, payload).isPresent();
+      return subjectOfNew(type, payload).isPresent();
     } catch (RuntimeException unknown) {
       return true;
     }

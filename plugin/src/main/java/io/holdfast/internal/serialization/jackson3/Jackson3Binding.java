@@ -43,6 +43,7 @@ public final class Jackson3Binding implements JsonBinding {
     this.mapper =
         builder
             .addModule(Jackson2Trees.module(jackson2))
+            .addModule(new Jackson3Values())
             .addModules(modules)
             .addModule(new Jackson3Rules(unsupported)) // Refuses the classes of these languages.
             .addModule(
@@ -93,10 +94,7 @@ public final class Jackson3Binding implements JsonBinding {
   @Override
   public Object read(byte[] json, Class<?> target) throws IOException {
     return RenamedFields.checked(
-        this,
-        target,
-        () -> read(mapper, json, target),
-        () -> jackson2.read(json, jackson2.treeType()));
+        this, () -> read(mapper, json, target), () -> jackson2.read(json, jackson2.treeType()));
   }
 
   /** Parses fewer than four bytes as a string; {@code Jackson2Binding.parse} has the reason. */

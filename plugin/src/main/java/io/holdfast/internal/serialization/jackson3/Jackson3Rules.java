@@ -11,6 +11,10 @@ import io.holdfast.internal.serialization.json.OtherNames;
 import io.holdfast.internal.serialization.json.RenamedFields;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -25,6 +29,7 @@ import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.StdValueInstantiator;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
@@ -63,6 +68,8 @@ final class Jackson3Rules extends SimpleModule {
   }
 
   private static final class UnknownFields extends DeserializationProblemHandler {
+    private final Map<Class<?>, RenamedFields.Fields> byClass = new ConcurrentHashMap<>();
+
     @Override
     public boolean handleUnknownProperty(
         DeserializationContext context,
@@ -70,10 +77,30 @@ final class Jackson3Rules extends SimpleModule {
         ValueDeserializer<?> deserializer,
         Object beanOrClass,
         String name) {
-      if (deserializer != null && beanOrClass != null && !parser.hasToken(JsonToken.VALUE_NULL)) {
-        RenamedFields.recordUnknown(beanOrClass, name, deserializer::getKnownPropertyNames);
+      if (deserializer instanceof BeanDeserializerBase bean
+          && !parser.hasToken(JsonToken.VALUE_NULL)) {
+        RenamedFields.recordUnknown(
+            byClass.computeIfAbsent(bean.handledType(), _ -> fields(bean, context)), name);
       }
       return false; // Jackson goes on as it is configured.
+    }
+
+    private static RenamedFields.Fields fields(
+        BeanDeserializerBase bean, DeserializationContext context) {
+      Map<String, List<String>> read = new TreeMap<>();
+      bean.properties()
+          .forEachRemaining(property ->
+              read.put(
+                  property.getName(),
+                  property.findAliases(context.getConfig()).stream()
+                      .map(PropertyName::getSimpleName)
+                      .toList()));
+      Set<String> written =
+          context.introspectBeanDescription(bean.getValueType()).findProperties().stream()
+              .filter(BeanPropertyDefinition::hasGetter)
+              .map(BeanPropertyDefinition::getName)
+              .collect(Collectors.toSet());
+      return new RenamedFields.Fields(bean.handledType(), read, written);
     }
   }
 

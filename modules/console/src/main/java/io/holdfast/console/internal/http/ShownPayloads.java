@@ -119,10 +119,11 @@ final class ShownPayloads implements EventSerializer {
     if (plain.isJson()) {
       return asStored(type, plain);
     }
-    List<JsonNode> parts =
-        serializer.deserialize(type, stored).stream()
-            .map(part -> ofObject(part.payload()))
-            .toList();
+    List<TypedPayload> read = serializer.deserialize(type, stored);
+    if (read.size() == 1 && read.getFirst().payload() instanceof byte[] bytes) {
+      return ofBytes(ByteString.fromArrayUnsafe(bytes));
+    }
+    List<JsonNode> parts = read.stream().map(part -> ofObject(part.payload())).toList();
     return new Shown(
         parts.size() == 1 ? parts.get(0) : Json.toTree(parts), "Read by the service's serializer.");
   }
