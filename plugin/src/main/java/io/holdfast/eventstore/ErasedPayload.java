@@ -7,8 +7,8 @@ import static java.util.Objects.requireNonNull;
  * The payload of an event whose subject was {@linkplain Subjects#erase erased}. Nobody can read the
  * original payload any more. The event keeps its position, id, type, time, metadata and tags.
  *
- * <p>Wherever events are read as an application type, as in {@link TypedStreams} and deciders, an
- * erased event is left out, like a deleted one. A decider can {@linkplain
+ * <p>Typed subscriptions leave such an event out. {@link TypedStreams#read} and deciders fail at
+ * it, unless you {@linkplain TypedStreams#readWithoutErased leave it out} or {@linkplain
  * io.holdfast.eventstore.decider.StreamDecider#evolveErased fold it by its type}. An event with a
  * {@linkplain EventStoreBuilder#redaction redacted form} has that as its payload instead.
  *

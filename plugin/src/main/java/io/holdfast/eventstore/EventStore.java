@@ -433,10 +433,12 @@ public interface EventStore {
   }
 
   /**
-   * Permanently deletes all events below a version. Repeating the call changes nothing.
+   * Permanently deletes all events below a version. Repeating the call changes nothing. Deciders
+   * then refuse the stream, unless they {@linkplain
+   * io.holdfast.eventstore.decider.StreamDecider#stateAfterDeletion accept that}.
    *
    * @param beforeVersion the lowest version to keep, from 1. If it is higher than the stream's
-   *     version, the call deletes what {@link #deleteStream} deletes
+   *     version, no event remains
    */
   CompletionStage<StreamInfo> truncateStream(String streamId, long beforeVersion);
 
@@ -444,7 +446,7 @@ public interface EventStore {
    * Permanently deletes all events that the stream has at some point during the call. These include
    * every event that was acknowledged before the call. An event that is appended during the call
    * may remain. A stream without events no longer exists. If it is written again, its versions
-   * continue where they were.
+   * continue where they were, and deciders begin anew.
    *
    * @return fails with {@link ConcurrencyException} if the stream does not meet the expected
    *     version

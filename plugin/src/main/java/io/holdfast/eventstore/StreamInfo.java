@@ -12,9 +12,18 @@ import static java.util.Objects.requireNonNull;
  *     {@code version + 1} if there is none
  * @param closed whether the stream is closed, so that nothing can be appended any more
  * @param metadata the limits for keeping the stream's events
+ * @param truncatedTo the last version that {@link EventStore#truncateStream} or a limit has cut
+ *     off, so that the remaining events are not the whole history. 0 if there is none, or if the
+ *     stream was {@linkplain EventStore#deleteStream deleted} since. Events beyond {@code maxAge}
+ *     count once they are deleted, and in the result of a read that has passed over them
  */
 public record StreamInfo(
-    String streamId, long version, long firstVersion, boolean closed, StreamMetadata metadata) {
+    String streamId,
+    long version,
+    long firstVersion,
+    boolean closed,
+    StreamMetadata metadata,
+    long truncatedTo) {
   public StreamInfo {
     requireNonNull(streamId, "streamId");
     requireNonNull(metadata, "metadata");

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The streams of one entity type, such as all orders of a shop. Order {@code 17} is stored in the
@@ -291,25 +292,32 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
   /**
    * Reads all events of a stream, page by page, and holds them all in memory; {@link
    * EventStore#streamEvents} reads streams of any length. A stream that does not exist has no
-   * events. {@linkplain ErasedPayload Erased} events are left out.
+   * events.
    *
    * @return fails with {@link UnreadableEventException} if an event does not have the type of these
-   *     streams
+   *     streams, or is {@linkplain ErasedPayload erased}
    */
   public CompletionStage<TypedEvents<E>> read(String entityId) {
+    return read(entityId, _ -> true);
+  }
+
+  /** Like {@link #read}, but leaves out the events that are erased and have no redacted form. */
+  public CompletionStage<TypedEvents<E>> readWithoutErased(String entityId) {
+    return read(entityId, event -> !(event.payload() instanceof ErasedPayload));
+  }
+
+  private CompletionStage<TypedEvents<E>> read(
+      String entityId, Predicate<StreamDomainEvent<?>> wanted) {
     return inStream(
         entityId,
         streamId ->
-            Stages.unwrapped(WholeStreams.read(store, streamId).thenApply(this::typedEvents)));
+            Stages.unwrapped(WholeStreams.read(store, streamId).thenApply(whole -> typedEvents(whole, wanted))));
   }
 
-  private TypedEvents<E> typedEvents(ReadStreamResult whole) {
+  private TypedEvents<E> typedEvents(
+      ReadStreamResult whole, Predicate<StreamDomainEvent<?>> wanted) {
     return new TypedEvents<>(
-        whole.events().stream()
-            .filter(event -> !(event.payload() instanceof ErasedPayload))
-            .map(this::typed)
-            .toList(),
-        whole.readTo());
+        whole.events().stream().filter(wanted).map(this::typed).toList(), whole.readTo());
   }
 
   /** An invalid id fails the stage, as it does in the event store. */
@@ -333,15 +341,17 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
    */
   @SuppressWarnings("unchecked") // The payload is checked.
   public StreamDomainEvent<E> typed(StreamDomainEvent<?> event) {
-    if (!eventType.isInstance(event.payload())) {
+    if (event.payload() instanceof ErasedPayload || !eventType.isInstance(event.payload())) {
       throw new UnreadableEventException(
           event.streamId(),
           event.version(),
           event.type(),
           null,
           new ClassCastException(
-              "it is a %s, not a %s; register a class for its type with the store's serializer. For persistent actors, name a type that all their events have, and pass the event adapter of their behavior"
-                  .formatted(event.payload().getClass().getName(), eventType.getName())));
+              event.payload() instanceof ErasedPayload
+                  ? "it was erased and has no redacted form; to do without such events, call readWithoutErased"
+                  : "it is a %s, not a %s; register a class for its type with the store's serializer. For persistent actors, name a type that all their events have, and pass the event adapter of their behavior"
+                      .formatted(event.payload().getClass().getName(), eventType.getName())));
     }
     return (StreamDomainEvent<E>) event;
   }

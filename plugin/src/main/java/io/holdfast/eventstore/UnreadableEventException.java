@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A stored event cannot be deserialized: it does not fit the class of its type, a newer version of
- * the program wrote it, or its encryption key was deleted. The same read will fail again until the
- * serializer can read the event. To skip the event, begin reading after it.
+ * the program wrote it, or its encryption key was deleted. Folds and typed reads also fail with it
+ * at an {@linkplain ErasedPayload erased} event. The same read will fail again until the serializer
+ * can read the event. To skip the event, begin reading after it.
  */
 public final class UnreadableEventException extends RejectedException {
   private static final long serialVersionUID = 1L;

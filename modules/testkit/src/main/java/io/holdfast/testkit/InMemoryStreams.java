@@ -435,7 +435,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
         deleteTo++;
       }
       if (deleteTo > info.deletedTo()) {
-        state.change(new StreamState.Effect(deleteTo, Optional.empty()));
+        state.change(state.effectOfExpiry(deleteTo));
         snapshots.keySet().removeIf(this::isStale);
       }
     }
@@ -445,15 +445,18 @@ final class InMemoryStreams implements Streams, StoredStreams {
       long step = range.reverse() ? -1 : 1;
       long version = range.reverse() ? range.toVersion() : range.fromVersion();
       boolean hasRoom = true;
+      long expiredTo = 0;
       while (hasRoom && version >= range.fromVersion() && version <= range.toVersion()) {
         VersionedEvent event = events.get((int) version - 1);
         EventData data = event.event().data();
         if (range.includes(event.event().timestampMillis(), data.type(), data.tags())) {
           hasRoom = page.add(event);
+        } else if (event.event().timestampMillis() < range.oldestMillis()) {
+          expiredTo = Math.max(expiredTo, version);
         }
         version += step;
       }
-      return page.build();
+      return page.build().after(/* deleted= */ 0, expiredTo);
     }
 
     /** The first event from this version on that is not deleted. Completes when there is one. */

@@ -51,7 +51,7 @@ class StreamAssertTest {
           new ReadStreamResult(
               page,
               version <= payloads.length ? OptionalLong.of(version) : OptionalLong.empty(),
-              new StreamInfo("s", payloads.length, 1, false, StreamMetadata.none()),
+              new StreamInfo("s", payloads.length, 1, false, StreamMetadata.none(), 0),
               version - 1));
     });
   }

@@ -50,7 +50,11 @@ public final class ProcessManager<S, E> {
   }
 
   private record Core<S, E>(
-      String name, S initialState, Class<E> eventType, BiFunction<S, E, S> evolve) {}
+      String name,
+      S initialState,
+      Class<E> eventType,
+      BiFunction<S, E, S> evolve,
+      Optional<BiFunction<S, String, S>> evolveErased) {}
 
   /**
    * @param kind the class of the {@link Input}: an event, a deadline or an answer
@@ -109,7 +113,8 @@ public final class ProcessManager<S, E> {
   /** A manager whose processes have no state and no events of their own. */
   @SuppressWarnings("NullAway") // Void has no other value.
   public static ProcessManager<Void, Void> named(String name) {
-    Core<Void, Void> core = new Core<>(checked(name), null, Void.class, (state, event) -> null);
+    Core<Void, Void> core =
+        new Core<>(checked(name), null, Void.class, (state, event) -> null, Optional.empty());
     return new ProcessManager<>(core, List.of(), List.of(), Options.of(name));
   }
 
@@ -127,12 +132,31 @@ public final class ProcessManager<S, E> {
             checked(name),
             requireNonNull(initialState, "initialState"),
             requireNonNull(eventType, "eventType"),
-            requireNonNull(evolve, "evolve"));
+            requireNonNull(evolve, "evolve"),
+            Optional.empty());
     return new ProcessManager<>(core, List.of(), List.of(), Options.of(name));
   }
 
   private static String checked(String name) {
     return Requirements.name("the name of a process", name);
+  }
+
+  /**
+   * Sets the state after one of the process's own events that was erased and has no redacted form.
+   * Without this, each input of such a process fails. To leave these events out, pass {@code
+   * (state, type) -> state}.
+   *
+   * @param evolveErased gets the state and the event's stored type
+   */
+  public ProcessManager<S, E> evolvingErased(BiFunction<S, String, S> evolveErased) {
+    Core<S, E> changed =
+        new Core<>(
+            core.name(),
+            core.initialState(),
+            core.eventType(),
+            core.evolve(),
+            Optional.of(requireNonNull(evolveErased, "evolveErased")));
+    return new ProcessManager<>(changed, rules, commandTypes, options);
   }
 
   /**
@@ -471,6 +495,11 @@ public final class ProcessManager<S, E> {
     @Override
     public Class<E> eventType() {
       return core.eventType();
+    }
+
+    @Override
+    public Optional<BiFunction<S, String, S>> evolveErased() {
+      return core.evolveErased();
     }
 
     @Override

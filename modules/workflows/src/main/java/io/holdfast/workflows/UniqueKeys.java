@@ -210,5 +210,17 @@ public final class UniqueKeys {
           ? Optional.of(claimed.owner())
           : Optional.empty();
     }
+
+    /** Each event restates the owner. */
+    @Override
+    public Optional<String> stateAfterDeletion(long firstVersion) {
+      return initialState();
+    }
+
+    /** A key is free after its release, and after the erasure of its owner. */
+    @Override
+    public Optional<String> evolveErased(Optional<String> owner, String type) {
+      return Optional.empty();
+    }
   }
 }

@@ -365,6 +365,9 @@ public final class CommandService<C, S, E> {
    *           written;
    *       <li>{@link ClassCastException}, if an event does not have the type that the decider
    *           expects; nothing is written;
+   *       <li>{@link io.holdfast.eventstore.RejectedException}, if the state would lack an
+   *           {@linkplain StreamDecider#evolveErased erased} or a {@linkplain
+   *           StreamDecider#stateAfterDeletion truncated} event; nothing is written;
    *       <li>{@link io.holdfast.eventstore.OverloadedException}, if too many commands wait for the
    *           stream; nothing is written;
    *       <li>any other exception of the store, which is not retried. After an {@link

@@ -6,16 +6,18 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.internal.criteria.ClassTypes;
 import io.holdfast.internal.eventstore.ModelTypes;
 import io.holdfast.internal.eventstore.QueryTypes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.UnaryOperator;
+import java.util.function.LongFunction;
 
 /**
  * The events on which a decision depends, and the state that they lead to. Small models are
@@ -37,7 +39,8 @@ public abstract class DecisionModel<S> {
   private DecisionModel() {}
 
   /**
-   * A model of the events that match a query.
+   * A model of the events that match a query. It has no state if one of them is erased and has no
+   * redacted form, or if the stream is {@linkplain #acceptingTruncation truncated}.
    *
    * @param payloadType a type that the payloads of all these events have. A command is rejected if
    *     the query names a type of another class, or only types without a class. It is also rejected
@@ -53,11 +56,21 @@ public abstract class DecisionModel<S> {
       S initialState,
       BiFunction<S, P, S> evolve,
       StatePolicy<S> policy) {
-    return of(query, payloadType, initialState, evolve, policy, (state, type) -> state);
+    return of(
+        query,
+        payloadType,
+        initialState,
+        evolve,
+        policy,
+        (_, _) -> {
+          throw NotAcceptedException.erased(
+              "pass (state, type) -> state as the last argument of DecisionModel.of");
+        });
   }
 
   /**
    * The same with a function like {@link StreamDecider#evolveErased}, for erased events that match.
+   * With {@code (state, type) -> state}, they are left out.
    */
   public static <S, P> DecisionModel<S> of(
       EventQuery query,
@@ -72,17 +85,28 @@ public abstract class DecisionModel<S> {
     requireNonNull(initialState, "initialState");
     requireNonNull(evolve, "evolve");
     requireNonNull(policy, "policy");
-    return holding(query, payloadType, HeldState.of(initialState, policy), evolve, evolveErased);
+    LongFunction<HeldState<S>> afterDeletion =
+        _ -> {
+          throw NotAcceptedException.truncated(
+              "call acceptingTruncation() on the decision model, as a decider overrides stateAfterDeletion");
+        };
+    return holding(
+        query,
+        HeldState.of(initialState, policy),
+        new Evolution<>(payloadType, evolve, evolveErased, afterDeletion));
   }
 
   static <S, P> DecisionModel<S> holding(
-      EventQuery query,
-      Class<P> payloadType,
-      HeldState<S> state,
-      BiFunction<S, P, S> evolve,
-      BiFunction<S, String, S> evolveErased) {
-    return new Single<>(query, payloadType, state, evolve, evolveErased, Optional.empty());
+      EventQuery query, HeldState<S> state, Evolution<S, P> evolution) {
+    return new Single<>(query, /* erasedQuery= */ query, state, evolution, Optional.empty());
   }
+
+  /**
+   * This model, and all that it combines, for a stream that a {@linkplain
+   * StreamDecider#stateAfterDeletion truncation or a limit} has cut. It folds the remaining events
+   * into its initial state. Call it only if these restate all that a decision needs.
+   */
+  public abstract DecisionModel<S> acceptingTruncation();
 
   /**
    * This model together with another one. Each of them takes only the events that match its own
@@ -97,12 +121,17 @@ public abstract class DecisionModel<S> {
   /** Selects the events that can change the state. */
   public abstract EventQuery query();
 
-  /** The state after the events so far. */
+  /**
+   * The state after the events so far.
+   *
+   * @throws io.holdfast.eventstore.UnreadableEventException if one of them is erased, and the model
+   *     does not accept that
+   */
   public abstract S state();
 
   /**
-   * The model after a further event, which is ignored if it does not match. By default, so is an
-   * erased one, which a query for classes matches only in a command service.
+   * The model after a further event, which is ignored if it does not match. An erased event does
+   * not show its class, so here it matches any class in the query.
    */
   public abstract DecisionModel<S> after(StreamDomainEvent<?> event);
 
@@ -112,8 +141,11 @@ public abstract class DecisionModel<S> {
   /** Passes on the query and the payload type of each single model. */
   abstract void forEachQuery(BiConsumer<EventQuery, Class<?>> action);
 
-  /** The refusal of all commands, if the state lacks an erased event that it needs. */
-  abstract Optional<CommandRefusedException> refusal();
+  /** Why there is no state: it would lack an erased or truncated event. */
+  abstract Optional<RuntimeException> refusal();
+
+  /** This initial model before the first remaining event of a stream. */
+  abstract DecisionModel<S> before(StreamInfo stream);
 
   /** The model after several events. */
   abstract DecisionModel<S> afterAll(List<StreamDomainEvent<?>> events);
@@ -123,29 +155,29 @@ public abstract class DecisionModel<S> {
 
   private static final class Single<S, P> extends DecisionModel<S> {
     private final EventQuery query;
-    private final Class<P> payloadType;
+
+    /** No upcaster can run on an erased event, so this also has the former types of the query's. */
+    private final EventQuery erasedQuery;
+
     private final HeldState<S> state;
-    private final BiFunction<S, P, S> evolve;
-    private final BiFunction<S, String, S> evolveErased;
-    private final Optional<CommandRefusedException> refusal;
+    private final Evolution<S, P> evolution;
+    private final Optional<RuntimeException> refusal;
 
     Single(
         EventQuery query,
-        Class<P> payloadType,
+        EventQuery erasedQuery,
         HeldState<S> state,
-        BiFunction<S, P, S> evolve,
-        BiFunction<S, String, S> evolveErased,
-        Optional<CommandRefusedException> refusal) {
+        Evolution<S, P> evolution,
+        Optional<RuntimeException> refusal) {
       this.query = query;
-      this.payloadType = payloadType;
+      this.erasedQuery = erasedQuery;
       this.state = state;
-      this.evolve = evolve;
-      this.evolveErased = evolveErased;
+      this.evolution = evolution;
       this.refusal = refusal;
     }
 
     @Override
-    Optional<CommandRefusedException> refusal() {
+    Optional<RuntimeException> refusal() {
       return refusal;
     }
 
@@ -155,25 +187,47 @@ public abstract class DecisionModel<S> {
     }
 
     @Override
+    public DecisionModel<S> acceptingTruncation() {
+      return new Single<>(query, erasedQuery, state, evolution.afterDeletionAt(state), refusal);
+    }
+
+    @Override
     DecisionModel<S> in(EventStore store, String streamId) {
-      return query.equals(EventQuery.all())
-          ? this
-          : new Single<>(
-              new ModelTypes(store, streamId, payloadType).checked(query),
-              payloadType,
-              state,
-              evolve,
-              evolveErased,
-              refusal);
+      if (query.equals(EventQuery.all())) {
+        return this;
+      }
+      ModelTypes types = new ModelTypes(store, streamId, evolution.payloadType());
+      EventQuery checked = types.checked(query);
+      return new Single<>(checked, types.withFormerTypes(checked), state, evolution, refusal);
+    }
+
+    @Override
+    DecisionModel<S> before(StreamInfo stream) {
+      long firstVersion = Math.max(stream.firstVersion(), stream.truncatedTo() + 1);
+      try {
+        return firstVersion > 1 ? with(evolution.afterDeletion().apply(firstVersion)) : this;
+      } catch (NotAcceptedException byDefault) {
+        return stream.truncatedTo() == 0
+            ? this // A deleted stream begins anew.
+            : refusing(
+                new RejectedException(
+                    stream.streamId(),
+                    "stream '%s' has lost its events up to version %s to a truncation, maxCount or maxAge, so its state is unknown; %s"
+                        .formatted(
+                            stream.streamId(), stream.truncatedTo(), byDefault.getMessage())));
+      }
     }
 
     @Override
     void forEachQuery(BiConsumer<EventQuery, Class<?>> action) {
-      action.accept(query, payloadType);
+      action.accept(query, evolution.payloadType());
     }
 
     @Override
     public S state() {
+      if (refusal.isPresent()) {
+        throw refusal.get();
+      }
       return state.export();
     }
 
@@ -181,67 +235,54 @@ public abstract class DecisionModel<S> {
     public DecisionModel<S> after(StreamDomainEvent<?> event) {
       // There is no store to name the query's classes, but the event shows the name of its own.
       EventQuery named = QueryTypes.named(query, Map.of(event.type(), event.payload().getClass()));
-      if (named.items().stream().noneMatch(item -> selects(item, event))) {
-        return this;
-      }
-      return afterMatches(named, List.of(event));
+      return named.items().stream().anyMatch(item -> selects(item, event))
+          ? afterMatches(List.of(event))
+          : this;
     }
 
-    /** A class that is left without a name is not the event's, so it matches nothing. */
+    /** A class that is left without a name is not the event's, unless that is erased. */
     private static boolean selects(EventQuery.Item item, StreamDomainEvent<?> event) {
-      return (item.types().isEmpty() || item.types().contains(event.type()))
+      boolean mayHaveClass =
+          event.payload() instanceof ErasedPayload
+              && item.types().stream().anyMatch(ClassTypes::isPlaceholder);
+      return (item.types().isEmpty() || item.types().contains(event.type()) || mayHaveClass)
           && event.tags().containsAll(item.tags());
     }
 
     @Override
-    Single<S, P> afterAll(List<StreamDomainEvent<?>> events) {
-      return afterMatches(query, events);
+    DecisionModel<S> afterAll(List<StreamDomainEvent<?>> events) {
+      return afterMatches(events.stream().filter(this::matches).toList());
     }
 
-    private Single<S, P> afterMatches(EventQuery named, List<StreamDomainEvent<?>> events) {
-      List<CommandRefusedException> refusals = new ArrayList<>(refusal.stream().toList());
-      List<UnaryOperator<S>> steps = new ArrayList<>(events.size());
-      for (StreamDomainEvent<?> event : events) {
-        if (named.matches(event.type(), event.tags())) {
-          steps.add(step(event, refusals));
-        }
-      }
-      if (steps.isEmpty()) {
+    private boolean matches(StreamDomainEvent<?> event) {
+      return (event.payload() instanceof ErasedPayload ? erasedQuery : query)
+          .matches(event.type(), event.tags());
+    }
+
+    /** After a refusal, {@code evolve} gets no more events: it need not accept a wrong state. */
+    private DecisionModel<S> afterMatches(List<StreamDomainEvent<?>> events) {
+      if (events.isEmpty() || refusal.isPresent()) {
         return this;
       }
-      // The steps run only now, on a copy if the policy asks for one. A refused one adds to the
-      // refusals.
-      HeldState<S> next = state.after(steps, (before, step) -> step.apply(before));
-      Optional<CommandRefusedException> firstRefusal = refusals.stream().findFirst();
-      return new Single<>(query, payloadType, next, evolve, evolveErased, firstRefusal);
-    }
-
-    /** The event's effect. A refusal by {@code evolveErased} is recorded, and the fold goes on. */
-    private UnaryOperator<S> step(
-        StreamDomainEvent<?> event, List<CommandRefusedException> refusals) {
-      if (!(event.payload() instanceof ErasedPayload)) {
-        P payload = event.payloadAs(payloadType);
-        return before -> evolve.apply(before, payload);
+      try {
+        return with(state.after(events, evolution::after));
+      } catch (Evolution.Refusal refused) {
+        return refusing(refused.reason);
       }
-      return before -> {
-        try {
-          return evolveErased.apply(before, event.type());
-        } catch (CommandRefusedException refused) {
-          refusals.add(refused);
-          return before;
-        }
-      };
     }
 
     @Override
     DecisionModel<S> afterNew(List<?> payloads) {
-      return payloads.isEmpty()
-          ? this
-          : with(state.afterNew(payloads.stream().map(payloadType::cast).toList(), evolve));
+      List<P> events = payloads.stream().map(evolution.payloadType()::cast).toList();
+      return events.isEmpty() ? this : with(state.afterNew(events, evolution.evolve()));
     }
 
-    private Single<S, P> with(HeldState<S> next) {
-      return new Single<>(query, payloadType, next, evolve, evolveErased, refusal);
+    private DecisionModel<S> with(HeldState<S> next) {
+      return new Single<>(query, erasedQuery, next, evolution, refusal);
+    }
+
+    private DecisionModel<S> refusing(RuntimeException reason) {
+      return new Single<>(query, erasedQuery, state, evolution, Optional.of(reason));
     }
   }
 
@@ -257,8 +298,18 @@ public abstract class DecisionModel<S> {
     }
 
     @Override
-    Optional<CommandRefusedException> refusal() {
+    Optional<RuntimeException> refusal() {
       return one.refusal().or(other::refusal);
+    }
+
+    @Override
+    public DecisionModel<R> acceptingTruncation() {
+      return new Joined<>(one.acceptingTruncation(), other.acceptingTruncation(), join);
+    }
+
+    @Override
+    DecisionModel<R> before(StreamInfo stream) {
+      return new Joined<>(one.before(stream), other.before(stream), join);
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.Set;
  *
  * @param model holds the application's state, and applies events to it
  * @param firstVersion the stream's first version when the state was begun; or {@link #UNREAD}
+ * @param isTruncated whether the stream was truncated when the state was begun
  * @param version the version of the last event that the state takes into account; 0 for none
  * @param limits the stream's {@code maxAge} and {@code maxCount}. With either, events drop out
  *     without a deletion, so the state is only used for one append
@@ -30,6 +31,7 @@ import java.util.Set;
 record FoldedState<S>(
     DecisionModel<S> model,
     long firstVersion,
+    boolean isTruncated,
     long version,
     StreamMetadata limits,
     Set<String> subjects,
@@ -42,19 +44,21 @@ record FoldedState<S>(
 
   /** A state without encrypted data, of a stream without limits. */
   FoldedState(DecisionModel<S> model, long firstVersion, long version) {
-    this(model, firstVersion, version, StreamMetadata.none(), Set.of());
+    this(model, firstVersion, /* isTruncated= */ false, version, StreamMetadata.none(), Set.of());
   }
 
   /** A state that is begun now, at this version. */
   FoldedState(
       DecisionModel<S> model,
       long firstVersion,
+      boolean isTruncated,
       long version,
       StreamMetadata limits,
       Set<String> subjects) {
     this(
         model,
         firstVersion,
+        isTruncated,
         version,
         limits,
         subjects,
@@ -68,7 +72,8 @@ record FoldedState<S>(
 
   /** The state before the first event of the stream. */
   static <S> FoldedState<S> begin(DecisionModel<S> initial, StreamInfo stream) {
-    return new FoldedState<>(initial, stream.firstVersion(), 0, stream.metadata(), Set.of());
+    return new FoldedState<>(
+        initial, stream.firstVersion(), stream.truncatedTo() > 0, 0, stream.metadata(), Set.of());
   }
 
   /**
@@ -77,8 +82,11 @@ record FoldedState<S>(
    * between the state and the next page; the append's expected version checks the rest.
    */
   boolean isPartOf(StreamInfo stream) {
-    boolean hasNoGap = stream.firstVersion() <= version + 1;
-    boolean beginningFits = isExpiring() ? hasNoGap : firstVersion == stream.firstVersion();
+    boolean hasNoGap =
+        stream.firstVersion() <= version + 1 && (isTruncated || stream.truncatedTo() <= version);
+    boolean hasSameBeginning =
+        firstVersion == stream.firstVersion() && isTruncated == (stream.truncatedTo() > 0);
+    boolean beginningFits = isExpiring() ? hasNoGap : hasSameBeginning;
     return limits.equals(stream.metadata()) && beginningFits && version <= stream.version();
   }
 
@@ -122,7 +130,14 @@ record FoldedState<S>(
   FoldedState<S> evolvedTo(
       DecisionModel<S> next, List<StreamDomainEvent<?>> events, long lastVersion) {
     return new FoldedState<>(
-        next, firstVersion, lastVersion, limits, subjects, held, commandIds.after(events));
+        next,
+        firstVersion,
+        isTruncated,
+        lastVersion,
+        limits,
+        subjects,
+        held,
+        commandIds.after(events));
   }
 
   /** Records that the state has the personal data of these events. */
@@ -135,15 +150,18 @@ record FoldedState<S>(
         known = withSubject(known, subject);
       }
     }
-    return new FoldedState<>(model, firstVersion, version, limits, known, held, commandIds);
+    return new FoldedState<>(
+        model, firstVersion, isTruncated, version, limits, known, held, commandIds);
   }
 
   FoldedState<S> with(HeldSubjects confirmed) {
-    return new FoldedState<>(model, firstVersion, version, limits, subjects, confirmed, commandIds);
+    return new FoldedState<>(
+        model, firstVersion, isTruncated, version, limits, subjects, confirmed, commandIds);
   }
 
   FoldedState<S> with(CommandIds ids) {
-    return new FoldedState<>(model, firstVersion, version, limits, subjects, held, ids);
+    return new FoldedState<>(
+        model, firstVersion, isTruncated, version, limits, subjects, held, ids);
   }
 
   private static Set<String> withSubject(Set<String> known, String subject) {

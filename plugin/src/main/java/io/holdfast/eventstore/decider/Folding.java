@@ -96,18 +96,14 @@ final class Folding<S, E> {
 
   /** Supplies the state after the events that are decided by now. Use it when they are stored. */
   Supplier<S> capture() {
+    DecisionModel<S> present = model();
     return service.decider instanceof WholeStream<?, ?, ?>
-        ? model()::state // the present model, which has these events already
-        : () -> folded.model().state(); // the later model, which gets them with the append
+        ? () -> Decided.stateOf(present) // It has these events already.
+        : () -> Decided.stateOf(folded.model()); // The later model gets them with the append.
   }
 
   /** The state for a decision, whose changes to it do not last. */
   S state() {
-    Optional<CommandRefusedException> refusal = model().refusal(); // because of an erased event
-    boolean isOnlyLoaded = service.decider instanceof CommandService.Loading<?, ?>;
-    if (refusal.isPresent() && !isOnlyLoaded) {
-      throw refusal.get();
-    }
     return model().state();
   }
 
@@ -115,16 +111,6 @@ final class Folding<S, E> {
     return service.decider instanceof CommandService.Loading<?, ?> loading
         ? loading.wholeStream()
         : service.decider;
-  }
-
-  private DecisionModel<S> modelBefore(long firstVersion) {
-    ModelDecider<?, ?, ?> decider = ownDecider();
-    if (firstVersion > 1 && decider instanceof WholeStream<?, ?, ?>) {
-      @SuppressWarnings("unchecked") // It has the types of the service.
-      WholeStream<?, S, E> whole = (WholeStream<?, S, E>) decider;
-      return whole.modelFrom(whole.decider().stateAfterDeletion(firstVersion));
-    }
-    return initial;
   }
 
   long version() {
@@ -255,7 +241,7 @@ final class Folding<S, E> {
     }
     hasSoughtSnapshot = true;
     return snapshots
-        .find(store, streamId)
+        .find(store, streamId, destination, initial)
         .thenCompose(found -> {
           found.map(this::asSuccessor).ifPresent(this::adoptIfNewer);
           return readPage();
@@ -295,7 +281,7 @@ final class Folding<S, E> {
 
   private void beginBeforeFirstEvent(StreamInfo stream) {
     service.states.remove(streamId);
-    folded = asSuccessor(FoldedState.begin(modelBefore(stream.firstVersion()), stream));
+    folded = asSuccessor(FoldedState.begin(initial.before(stream), stream));
     eventsWhenCached = 0;
   }
 
@@ -304,7 +290,7 @@ final class Folding<S, E> {
       return;
     }
     if (service.snapshots != null) {
-      service.snapshots.save(service.store, streamId, folded, eventsWhenCached);
+      service.snapshots.save(service.store, streamId, destination, folded, eventsWhenCached);
     }
     eventsWhenCached = folded.events();
     service.states.add(streamId, folded, era);

@@ -26,6 +26,7 @@ final class PastState<S, E> {
   private static final int PAGE_EVENTS = 1_000;
 
   private final EventStore store;
+  private final WholeStream<?, S, E> whole;
   private final String streamId;
   private final StreamInfo stream;
   private final long lastVersion;
@@ -47,14 +48,12 @@ final class PastState<S, E> {
               .formatted(streamId, lastVersion, stream.version()));
     }
     this.store = store;
+    this.whole = whole;
     this.streamId = streamId;
     this.stream = stream;
     this.lastVersion = lastVersion;
     this.time = time;
-    this.model =
-        stream.firstVersion() > 1 && lastVersion > 0
-            ? whole.modelFrom(whole.decider().stateAfterDeletion(stream.firstVersion()))
-            : whole.initialModel();
+    this.model = lastVersion > 0 ? whole.initialModel().before(stream) : whole.initialModel();
   }
 
   static <S, E> CompletionStage<Decided<S, E>> load(
@@ -70,7 +69,11 @@ final class PastState<S, E> {
                     .thenApply(stream ->
                         new PastState<>(
                             store, whole, id, stream, version.orElse(stream.version()), time)))
-            .thenCompose(past -> past.foldFrom(Math.max(1, past.stream.firstVersion()))));
+            .thenCompose(PastState::foldAll));
+  }
+
+  private CompletionStage<Decided<S, E>> foldAll() {
+    return foldFrom(Math.max(1, stream.firstVersion()));
   }
 
   private CompletionStage<Decided<S, E>> foldFrom(long next) {
@@ -104,6 +107,9 @@ final class PastState<S, E> {
           streamId,
           "events of stream '%s' were deleted during the read; try again".formatted(streamId),
           null);
+    } else if (stream.truncatedTo() == 0 && page.stream().truncatedTo() >= from) {
+      // Only a read shows that events are beyond maxAge.
+      return new PastState<>(store, whole, streamId, page.stream(), lastVersion, time).foldAll();
     }
     List<StreamDomainEvent<?>> events =
         page.events().stream().takeWhile(event -> !event.recordedAt().isAfter(time)).toList();

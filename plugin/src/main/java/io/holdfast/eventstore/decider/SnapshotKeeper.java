@@ -11,6 +11,7 @@ import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.SnapshotSubjects;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +32,12 @@ final class SnapshotKeeper<S> {
 
   /** The most snapshots that are saved at a time. Further ones are left out. */
   private static final int MAX_SAVES = 32;
+
+  /**
+   * Ends the names of snapshots in a store with subjects. Earlier builds have left erased events
+   * out of theirs, which do not show that.
+   */
+  private static final String WHOLE = ".whole";
 
   /** How many of a stream's last events are read for command ids, which a snapshot lacks. */
   final int idWindow;
@@ -55,15 +62,23 @@ final class SnapshotKeeper<S> {
     return new SnapshotKeeper<>(options, modelFromState, events);
   }
 
-  /** The state in the latest snapshot of a stream. The stream may have changed since then. */
-  CompletionStage<Optional<FoldedState<S>>> find(EventStore store, String streamId) {
+  private String nameIn(Destination destination) {
+    return destination.hasSubjects() ? options.name() + WHOLE : options.name();
+  }
+
+  /**
+   * The state in the latest snapshot of a stream. The stream may have changed since then. If the
+   * initial model refuses a truncated stream, a snapshot can only be that of an earlier build.
+   */
+  CompletionStage<Optional<FoldedState<S>>> find(
+      EventStore store, String streamId, Destination destination, DecisionModel<S> initial) {
     return store
         .getStreamInfo(streamId, ReadConsistency.OWNER)
         .thenCompose(stream ->
-            mayHaveOne(stream)
+            mayHaveOne(stream) && initial.before(stream).refusal().isEmpty()
                 ? SnapshotSubjects.read(
-                        store, streamId, stream, options.name(), options.schemaVersion())
-                    .thenApply(found -> found.flatMap(this::stateOf))
+                        store, streamId, stream, nameIn(destination), options.schemaVersion())
+                    .thenApply(found -> found.flatMap(snapshot -> stateOf(snapshot, stream)))
                 : completedFuture(Optional.empty()));
   }
 
@@ -73,22 +88,23 @@ final class SnapshotKeeper<S> {
         && stream.metadata().equals(StreamMetadata.none());
   }
 
-  private Optional<FoldedState<S>> stateOf(StreamSnapshot<?> snapshot) {
+  private Optional<FoldedState<S>> stateOf(StreamSnapshot<?> snapshot, StreamInfo stream) {
     return options.stateType().isInstance(snapshot.state())
         ? Optional.of(
             new FoldedState<>(
                 modelFromState.apply(options.stateType().cast(snapshot.state())),
                 snapshot.firstVersion(),
+                stream.truncatedTo() > 0,
                 snapshot.version(),
                 StreamMetadata.none(),
                 snapshot.subject() == null ? Set.of() : Set.of(snapshot.subject())))
         : Optional.empty();
   }
 
-  private StreamSnapshot<S> snapshot(String streamId, FoldedState<S> state) {
+  private StreamSnapshot<S> snapshot(String streamId, String name, FoldedState<S> state) {
     return new StreamSnapshot<>(
         streamId,
-        options.name(),
+        name,
         options.schemaVersion(),
         state.firstVersion(),
         state.version(),
@@ -98,12 +114,17 @@ final class SnapshotKeeper<S> {
 
   /**
    * Saves a state if a snapshot is due. If it has data of a subject, it is encrypted with the
-   * subject's key. A state with data of several subjects is not saved. Nor is one that refuses all
-   * commands for lack of an erased event, because a snapshot would hide that lack.
+   * subject's key. A state with data of several subjects is not saved. Nor is one that lacks an
+   * event, because a snapshot would hide that lack.
    *
    * @param eventsBefore a snapshot is due if a multiple of the interval was passed since this count
    */
-  void save(EventStore store, String streamId, FoldedState<S> state, long eventsBefore) {
+  void save(
+      EventStore store,
+      String streamId,
+      Destination destination,
+      FoldedState<S> state,
+      long eventsBefore) {
     boolean isDue = state.events() / options.interval() > eventsBefore / options.interval();
     if (!isDue
         || state.hasSeveralSubjects()
@@ -115,7 +136,7 @@ final class SnapshotKeeper<S> {
     // The command's events are stored, so its caller must get no exception. The stage catches all.
     var _ =
         CompletableFuture.completedFuture(state)
-            .thenApply(due -> snapshot(streamId, due))
+            .thenApply(due -> snapshot(streamId, nameIn(destination), due))
             .thenComposeAsync(due -> SnapshotSubjects.save(store, due), SharedThreads.workers())
             .whenComplete((saved, failure) -> {
               streamsBeingSaved.remove(streamId);

@@ -27,13 +27,19 @@ public interface StreamDecider<C, S, E> {
   S initialState();
 
   /**
-   * The state before the first remaining event of a stream whose earlier events are deleted. By
-   * default it is the initial state.
+   * The state before the first remaining event of a stream whose earlier events are gone.
    *
-   * @param firstVersion the lowest version that is not deleted, from 2
+   * <p>By default, a {@linkplain io.holdfast.eventstore.EventStore#deleteStream deleted} stream
+   * begins with the initial state. One that has lost events to a {@linkplain
+   * io.holdfast.eventstore.EventStore#truncateStream truncation}, {@code maxCount} or {@code
+   * maxAge} has no state: commands and loads fail with a {@link
+   * io.holdfast.eventstore.RejectedException}. If the remaining events restate all that decisions
+   * need, return {@link #initialState} here.
+   *
+   * @param firstVersion the lowest version that remains, from 2
    */
   default S stateAfterDeletion(long firstVersion) {
-    return initialState();
+    throw NotAcceptedException.truncated("override stateAfterDeletion of the decider");
   }
 
   /**
@@ -53,14 +59,16 @@ public interface StreamDecider<C, S, E> {
 
   /**
    * The state after an event that was erased and has no {@linkplain
-   * io.holdfast.eventstore.EventStoreBuilder#redaction redacted form}. By default it is left out.
+   * io.holdfast.eventstore.EventStoreBuilder#redaction redacted form}. By default there is none:
+   * commands and loads fail with an {@link io.holdfast.eventstore.UnreadableEventException}. To
+   * leave the event out, return the given state.
    *
    * @param type the event's stored type, because no upcaster can run
    * @throws CommandRefusedException if no decision is possible without the event. All new commands
-   *     to the stream then get this refusal. The state can still be loaded, without the event
+   *     to the stream, and all loads, then get this refusal
    */
   default S evolveErased(S state, String type) {
-    return state;
+    throw NotAcceptedException.erased("override evolveErased of the decider");
   }
 
   /**

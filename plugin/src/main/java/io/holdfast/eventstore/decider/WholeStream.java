@@ -21,13 +21,19 @@ record WholeStream<C, S, E>(StreamDecider<C, S, E> decider, Class<E> eventType)
 
   /** The model that continues from a state. */
   DecisionModel<S> modelFrom(S state) {
-    requireNonNull(state, "initialState");
     return DecisionModel.holding(
         EventQuery.all(),
-        eventType,
-        HeldState.of(state, requireNonNull(decider.statePolicy(), "statePolicy")),
-        decider::evolve,
-        decider::evolveErased);
+        held(state),
+        new Evolution<S, E>(
+            eventType,
+            decider::evolve,
+            decider::evolveErased,
+            firstVersion -> held(decider.stateAfterDeletion(firstVersion))));
+  }
+
+  private HeldState<S> held(S state) {
+    requireNonNull(state, "initialState");
+    return HeldState.of(state, requireNonNull(decider.statePolicy(), "statePolicy"));
   }
 
   @Override

@@ -9,7 +9,8 @@ import java.util.OptionalLong;
 /** A change to a stream as a whole. Every change can be retried safely. */
 public sealed interface StreamChange {
   /**
-   * Deletes all events below a version.
+   * Deletes all events below a version, as {@link io.holdfast.eventstore.EventStore#truncateStream}
+   * does.
    *
    * @param beforeVersion the lowest version to keep, from 1. If it is higher than the stream's
    *     version, all events are deleted
@@ -18,6 +19,14 @@ public sealed interface StreamChange {
 
   /** Deletes all events. If the stream is written again, its versions continue where they were. */
   record Delete() implements StreamChange {}
+
+  /**
+   * Like {@link Delete}, but spares the events from a version on, so that a retry deletes no newer
+   * ones.
+   *
+   * @param beforeVersion the lowest version to keep, from 1
+   */
+  record DeleteBefore(long beforeVersion) implements StreamChange {}
 
   /** Permanently closes the stream: nothing can be appended any more. The events stay. */
   record Close() implements StreamChange {}

@@ -148,10 +148,20 @@ public sealed interface StreamReply extends StreamMessage {
    * @param deletedTo the highest deleted version: all events up to it are deleted; 0 if none is
    * @param closed whether the stream is closed, so that nothing can be appended any more
    * @param metadataRevision how many times the metadata was set
+   * @param truncated whether the events up to {@code deletedTo} were cut off by a truncation or a
+   *     limit, and not by a deletion of the stream
+   * @param limitsTruncate whether the stream has limits whose cuts count as truncations. False for
+   *     limits that an earlier build has set
    */
   @SuppressWarnings("AvoidCommonTypeNames")
   record Info(
-      long version, long deletedTo, boolean closed, StreamMetadata metadata, long metadataRevision)
+      long version,
+      long deletedTo,
+      boolean closed,
+      StreamMetadata metadata,
+      long metadataRevision,
+      boolean truncated,
+      boolean limitsTruncate)
       implements ToGetInfo, ToChange {
     public Info {
       requireNonNull(metadata, "metadata");

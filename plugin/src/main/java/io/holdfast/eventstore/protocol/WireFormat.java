@@ -131,6 +131,8 @@ final class WireFormat {
    * @param maxAge for "metadata", in milliseconds
    * @param revision for "metadata": the revision to replace; {@code null} for any
    * @param first see {@link #firstVersion}
+   * @param truncates for "truncate": {@code null} if it deletes the stream. Earlier builds send
+   *     both kinds in that way, and ignore this field
    */
   record Change(
       String change,
@@ -141,12 +143,13 @@ final class WireFormat {
       @Nullable Long expected,
       String replyTo,
       @Nullable Long first,
+      @Nullable Boolean truncates,
       @Nullable Stamped stamp)
       implements Write<Change> {
     @Override
     public Change with(Stamped added) {
       return new Change(
-          change, before, maxCount, maxAge, revision, expected, replyTo, first, added);
+          change, before, maxCount, maxAge, revision, expected, replyTo, first, truncates, added);
     }
 
     static Change of(StreamChange change, ExpectedVersion expectedVersion, String replyTo) {
@@ -155,9 +158,14 @@ final class WireFormat {
       Long maxCount = null;
       Long maxAge = null;
       Long revision = null;
+      Boolean truncates = null;
       if (change instanceof StreamChange.Truncate truncate) {
         name = "truncate";
         before = truncate.beforeVersion();
+        truncates = true;
+      } else if (change instanceof StreamChange.DeleteBefore delete) {
+        name = "truncate";
+        before = delete.beforeVersion();
       } else if (change instanceof StreamChange.SetMetadata set) {
         name = "metadata";
         maxCount = nullable(set.metadata().maxCount());
@@ -167,12 +175,26 @@ final class WireFormat {
       Long expected = nullable(expectedVersion);
       Long first = firstVersion(expectedVersion);
       return new Change(
-          name, before, maxCount, maxAge, revision, expected, replyTo, first, /* stamp= */ null);
+          name,
+          before,
+          maxCount,
+          maxAge,
+          revision,
+          expected,
+          replyTo,
+          first,
+          truncates,
+          /* stamp= */ null);
     }
 
     StreamChange toChange() {
       return switch (change) {
-        case "truncate" -> new StreamChange.Truncate(before == null ? 0 : before);
+        case "truncate" -> {
+          long version = before == null ? 0 : before;
+          yield Boolean.TRUE.equals(truncates)
+              ? new StreamChange.Truncate(version)
+              : new StreamChange.DeleteBefore(version);
+        }
         case "delete" -> new StreamChange.Delete();
         case "close" -> new StreamChange.Close();
         case "metadata" ->
@@ -188,7 +210,7 @@ final class WireFormat {
   /**
    * @param revision {@code null} for 0
    * @param sizes only in the answer to a query that asks for them
-   * @param previewSettled {@code null} for false
+   * @param previewSettled {@code null} for false, like the fields after it
    */
   @SuppressWarnings("AvoidCommonTypeNames")
   record Info(
@@ -199,7 +221,9 @@ final class WireFormat {
       @Nullable Long maxAge,
       @Nullable Long revision,
       @Nullable Sizes sizes,
-      @Nullable Boolean previewSettled) {
+      @Nullable Boolean previewSettled,
+      @Nullable Boolean truncated,
+      @Nullable Boolean limitsTruncate) {
     static Info of(StreamReply.Info info, @Nullable SizeBound sizes, boolean previewSettled) {
       StreamMetadata metadata = info.metadata();
       return new Info(
@@ -210,12 +234,20 @@ final class WireFormat {
           maxAgeMillis(metadata),
           info.metadataRevision() == 0 ? null : (Long) info.metadataRevision(),
           sizes == null ? null : new Sizes(sizes.from(), sizes.to(), sizes.rowBytes()),
-          previewSettled ? true : null);
+          previewSettled ? true : null,
+          info.truncated() ? true : null,
+          info.limitsTruncate() ? true : null);
     }
 
     StreamReply.Info info() {
       return new StreamReply.Info(
-          version, deletedTo, closed, metadata(maxCount, maxAge), revision == null ? 0 : revision);
+          version,
+          deletedTo,
+          closed,
+          metadata(maxCount, maxAge),
+          revision == null ? 0 : revision,
+          Boolean.TRUE.equals(truncated),
+          Boolean.TRUE.equals(limitsTruncate));
     }
   }
 

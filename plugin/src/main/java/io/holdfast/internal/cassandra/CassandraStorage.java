@@ -15,6 +15,7 @@ import io.holdfast.internal.cassandra.memory.ReadAhead;
 import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PageSize;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.fence.Batch;
@@ -313,9 +314,15 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public CompletionStage<RowUpdate> recordChange(
-      String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch) {
+      String persistenceId,
+      long deletedTo,
+      @Nullable String properties,
+      long expectedEpoch,
+      Optional<Truncation> truncation) {
     return connection.guarded(tables ->
-        tables.streams().recordChange(persistenceId, deletedTo, properties, expectedEpoch));
+        tables
+            .streams()
+            .recordChange(persistenceId, deletedTo, properties, expectedEpoch, truncation));
   }
 
   @Override

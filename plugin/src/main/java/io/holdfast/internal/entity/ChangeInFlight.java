@@ -2,6 +2,7 @@
 package io.holdfast.internal.entity;
 
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.criteria.Truncation;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +35,15 @@ record ChangeInFlight(
 
   /** Deletes events for retention: {@code maxCount} or {@code maxAge} no longer keeps them. */
   static ChangeInFlight deletion(long to, StreamState stream) {
-    var effect = new StreamState.Effect(to, /* properties= */ Optional.empty());
+    var effect = stream.effectOfExpiry(to);
     return new ChangeInFlight(stream, effect, /* refusal= */ null, /* change= */ null);
   }
 
   /** Stores an empty stream, so that it has an owner who can shut out late attempts. */
   static ChangeInFlight creation(StreamState stream) {
-    var effect = new StreamState.Effect(/* deleteTo= */ 0, Optional.of(StreamProperties.NONE));
+    var effect =
+        new StreamState.Effect(
+            /* deleteTo= */ 0, Optional.of(StreamProperties.NONE), Truncation.NONE);
     return new ChangeInFlight(stream, effect, /* refusal= */ null, /* change= */ null);
   }
 

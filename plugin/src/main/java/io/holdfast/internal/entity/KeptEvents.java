@@ -47,6 +47,18 @@ public final class KeptEvents {
         : first;
   }
 
+  /**
+   * The last version that a truncation or a limit has cut off; 0 for none.
+   *
+   * @param expiredTo the last version that a read has found beyond {@code maxAge}; 0 for none
+   */
+  public static long truncatedTo(StreamReply.Info info, long expiredTo) {
+    long hiddenTo = Math.max(firstVersion(info) - 1, expiredTo);
+    return info.truncated() || (info.limitsTruncate() && hiddenTo > info.deletedTo())
+        ? hiddenTo
+        : 0;
+  }
+
   /** The earliest timestamp that {@code maxAge} keeps, in milliseconds since 1970. */
   public static long oldestMillis(StreamMetadata metadata, Instant now) {
     return metadata.maxAge().map(age -> now.minus(age).toEpochMilli()).orElse(Long.MIN_VALUE);

@@ -42,7 +42,10 @@ record Previews(List<Receiver> receivers) implements OwnerRequest.PreviewListene
   public void show(OwnerAnswer.State probable) {
     if (!receivers.isEmpty()) {
       StreamProperties properties = StreamProperties.of(probable.properties());
-      send(properties.info(probable.highestSequenceNr(), probable.deletedTo()), probable.sizes());
+      send(
+          properties.info(
+              probable.highestSequenceNr(), probable.deletedTo(), probable.truncation()),
+          probable.sizes());
     }
   }
 

@@ -70,7 +70,8 @@ public class ReadOnlyStreams implements Streams {
     return reader
         .extent(streamId)
         .thenApply(stream ->
-            StreamProperties.of(stream.properties()).info(stream.version(), stream.deletedTo()));
+            StreamProperties.of(stream.properties())
+                .info(stream.version(), stream.deletedTo(), stream.truncation()));
   }
 
   @Override

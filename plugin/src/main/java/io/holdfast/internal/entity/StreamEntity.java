@@ -630,7 +630,11 @@ final class StreamEntity extends AbstractBehavior<Object> {
     }
     stream =
         new StreamState(
-            environment.settings(), found.highestSequenceNr(), found.deletedTo(), properties);
+            environment.settings(),
+            found.highestSequenceNr(),
+            found.deletedTo(),
+            properties,
+            found.truncation());
     storedEvents.setSizes(found.sizes());
     boolean isBlank = found.highestSequenceNr() == 0 && found.properties() == null;
     // An owner continues the term of its evicted predecessor, so issued tickets stay valid.

@@ -64,7 +64,10 @@ final class StreamJournal {
 
   void change(StreamState.Effect effect) {
     Optional<String> properties = effect.properties().map(StreamProperties::json);
-    send(new OwnerRequest.Change(streamId, begin(), effect.deleteTo(), properties, self), 0);
+    send(
+        new OwnerRequest.Change(
+            streamId, begin(), effect.deleteTo(), properties, effect.truncation(), self),
+        0);
   }
 
   /** Checks that this node still owns the stream, at some moment after this call. */

@@ -128,9 +128,14 @@ public record StreamLimits(
       return Optional.of(
           "a stream is expected %s, which only an append can do".formatted(expectedVersion));
     }
-    return change instanceof StreamChange.Truncate truncate && truncate.beforeVersion() < 1
-        ? Optional.of(
-            "beforeVersion %s is below 1; versions begin at 1".formatted(truncate.beforeVersion()))
+    long before =
+        switch (change) {
+          case StreamChange.Truncate truncate -> truncate.beforeVersion();
+          case StreamChange.DeleteBefore delete -> delete.beforeVersion();
+          default -> 1;
+        };
+    return before < 1
+        ? Optional.of("beforeVersion %s is below 1; versions begin at 1".formatted(before))
         : Optional.empty();
   }
 

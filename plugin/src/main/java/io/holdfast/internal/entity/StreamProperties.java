@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.criteria.Truncation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -83,7 +84,18 @@ public record StreamProperties(boolean closed, StreamMetadata metadata, long met
     return new StreamProperties(closed, other, metadataRevision + 1);
   }
 
-  StreamReply.Info info(long version, long deletedTo) {
-    return new StreamReply.Info(version, deletedTo, closed, metadata, metadataRevision);
+  public StreamReply.Info info(long version, long deletedTo, Truncation truncation) {
+    boolean limitsTruncate =
+        metadataRevision > 0
+            && truncation.limitsRevision() == metadataRevision
+            && !metadata.equals(StreamMetadata.none());
+    return new StreamReply.Info(
+        version,
+        deletedTo,
+        closed,
+        metadata,
+        metadataRevision,
+        truncation.covers(deletedTo),
+        limitsTruncate);
   }
 }

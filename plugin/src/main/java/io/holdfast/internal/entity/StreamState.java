@@ -5,10 +5,12 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.serialization.EventData;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +57,8 @@ public final class StreamState {
    * @param deleteTo events up to this version are deleted; 0 for none
    * @param properties the new properties of the stream; empty if they do not change
    */
-  public record Effect(long deleteTo, Optional<StreamProperties> properties) {}
+  public record Effect(
+      long deleteTo, Optional<StreamProperties> properties, Truncation truncation) {}
 
   private static final Append APPEND = new Append();
 
@@ -64,21 +67,27 @@ public final class StreamState {
   private long version;
   private long deletedTo;
   private StreamProperties properties;
+  private Truncation truncation;
   private @Nullable RecentIds recentIds;
   private @Nullable EventIndex index;
   private boolean isOfActor;
 
   StreamState(
-      EventStoreSettings settings, long version, long deletedTo, StreamProperties properties) {
+      EventStoreSettings settings,
+      long version,
+      long deletedTo,
+      StreamProperties properties,
+      Truncation truncation) {
     this.window = settings.recentIds();
     this.indexLimits = settings.eventIndex();
     this.version = version;
     this.deletedTo = deletedTo;
     this.properties = properties;
+    this.truncation = truncation;
   }
 
   public static StreamState empty(EventStoreSettings settings) {
-    StreamState state = new StreamState(settings, 0, 0, StreamProperties.NONE);
+    StreamState state = new StreamState(settings, 0, 0, StreamProperties.NONE, Truncation.NONE);
     state.beginRecentIds();
     return state;
   }
@@ -96,7 +105,7 @@ public final class StreamState {
   }
 
   public StreamReply.Info info() {
-    return properties.info(version, deletedTo);
+    return properties.info(version, deletedTo, truncation);
   }
 
   /** Whether the id belongs to a persistent actor, so that no event may be appended. */
@@ -323,21 +332,39 @@ public final class StreamState {
   }
 
   public Effect effectOf(StreamChange change) {
+    Cuts cuts = new Cuts(info(), truncation);
     return switch (change) {
-      case StreamChange.Truncate truncate ->
-          new Effect(Math.min(truncate.beforeVersion() - 1, version), Optional.empty());
-      case StreamChange.Delete _ -> new Effect(version, Optional.empty());
-      case StreamChange.SetMetadata set ->
-          // Events that the old metadata did not keep must not reappear with the new metadata.
-          new Effect(firstKept() - 1, Optional.of(properties.with(set.metadata())));
-      case StreamChange.Close _ -> new Effect(deletedTo, Optional.of(properties.close()));
+      case StreamChange.Truncate(long before) ->
+          cutTo(Math.min(before - 1, version), cuts::truncated);
+      case StreamChange.DeleteBefore(long before) ->
+          cutTo(Math.min(before - 1, version), cuts::deleted);
+      case StreamChange.Delete _ -> cutTo(version, cuts::deleted);
+      case StreamChange.SetMetadata set -> {
+        // Events that the old metadata did not keep must not reappear with the new metadata.
+        long to = firstKept() - 1;
+        StreamProperties next = properties.with(set.metadata());
+        yield new Effect(
+            to, Optional.of(next), new Truncation(cuts.expired(to).to(), next.metadataRevision()));
+      }
+      case StreamChange.Close _ ->
+          new Effect(deletedTo, Optional.of(properties.close()), truncation);
     };
+  }
+
+  /** Deletes the events that {@code maxCount} or {@code maxAge} no longer keeps. */
+  public Effect effectOfExpiry(long to) {
+    return cutTo(to, new Cuts(info(), truncation)::expired);
+  }
+
+  private static Effect cutTo(long to, LongFunction<Truncation> kind) {
+    return new Effect(to, /* properties= */ Optional.empty(), kind.apply(to));
   }
 
   /** Applies an effect that has been stored. */
   public void change(Effect effect) {
     deletedTo = Math.max(deletedTo, effect.deleteTo());
     properties = effect.properties().orElse(properties);
+    truncation = effect.truncation();
     if (recentIds != null) {
       recentIds.forgetTo(deletedTo);
     }

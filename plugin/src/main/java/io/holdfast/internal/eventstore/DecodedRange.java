@@ -3,6 +3,7 @@ package io.holdfast.internal.eventstore;
 
 import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.query.StreamReader.Page;
 import io.holdfast.internal.query.StreamReader.Range;
@@ -31,6 +32,7 @@ final class DecodedRange {
   private final List<Stored> stored = new ArrayList<>();
   private OptionalLong continueFrom = OptionalLong.empty();
   private long deletedTo;
+  private long expiredTo;
 
   DecodedRange(
       String streamId,
@@ -60,6 +62,7 @@ final class DecodedRange {
           new Stored(event.version(), types.decode(withKeys, streamId, event, /* offset= */ null)));
     }
     continueFrom = page.continueFrom();
+    expiredTo = Math.max(expiredTo, page.expiredTo());
   }
 
   /** The number of events as a read's limit counts them. */
@@ -72,19 +75,20 @@ final class DecodedRange {
     return continueFrom.stream().mapToObj(range::continuedAt).findFirst();
   }
 
-  ReadStreamResult result() {
+  CompletionStage<ReadStreamResult> result(StreamInfos infos) {
+    return infos.afterRead(streamId, before, deletedTo, expiredTo).thenApply(this::resultFor);
+  }
+
+  private ReadStreamResult resultFor(StreamInfo stream) {
     List<StreamDomainEvent<?>> events = new ArrayList<>(stored.size());
-    stored.forEach(event -> events.addAll(event.parts()));
-    StreamReply.Info after =
-        new StreamReply.Info(
-            before.version(),
-            deletedTo,
-            before.closed(),
-            before.metadata(),
-            before.metadataRevision());
+    for (Stored event : stored) {
+      if (event.version() >= stream.firstVersion()) {
+        events.addAll(event.parts());
+      }
+    }
     long nextPageFrom = continueFrom.orElse(range.toVersion() + 1);
     long highestCovered = range.reverse() ? range.toVersion() : nextPageFrom - 1;
     return new ReadStreamResult(
-        events, continueFrom, StreamInfos.described(streamId, after), highestCovered);
+        events, continueFrom, stream, highestCovered);
   }
 }

@@ -106,7 +106,7 @@ record DecodedStreams(
             WholeRead whole = new WholeRead(decoded, limit, memory.share(streamId), page);
             added = added.thenCompose(_ -> whole.after(first));
           }
-          return added.thenApply(_ -> decoded.result());
+          return added.thenCompose(_ -> decoded.result(infos));
         });
   }
 

@@ -143,6 +143,11 @@ public final class Destination {
         .toList();
   }
 
+  /** Whether the stream's events can be erased. */
+  public boolean hasSubjects() {
+    return stores().stream().anyMatch(StreamEventStore::hasSubjects);
+  }
+
   boolean isWrapped() {
     return !(store instanceof StreamEventStore);
   }

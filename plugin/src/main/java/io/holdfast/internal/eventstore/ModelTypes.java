@@ -31,6 +31,14 @@ public record ModelTypes(EventStore store, String streamId, Class<?> eventClass)
     return named;
   }
 
+  /** A checked query that also has the stored types that upcasters turn into its own. */
+  public EventQuery withFormerTypes(EventQuery checked) {
+    return store
+        .serializer()
+        .map(serializer -> new TypeSelection(serializer.typeChanges(), checked).stored())
+        .orElse(checked);
+  }
+
   /**
    * A type without a class does no harm beside its successor. But it may be the only name by which
    * the model looks for the events of its own command, so that a rule would never see them.

@@ -34,6 +34,7 @@ final class SelectedPage {
   private final List<VersionedEvent> events = new ArrayList<>();
   private long bytes;
   private long deletedTo; // A deletion during a later read also removes events of earlier ones.
+  private long expiredTo;
 
   /**
    * @param maxBytes no further read begins when the events have this size
@@ -69,6 +70,7 @@ final class SelectedPage {
 
   private CompletionStage<Page> addAndGoOn(EventCodec withKeys, Page page, Range range, int count) {
     deletedTo = Math.max(deletedTo, page.foundDeletedTo());
+    expiredTo = Math.max(expiredTo, page.expiredTo());
     boolean hasUnwanted = false;
     for (VersionedEvent event : page.events()) {
       if (events.size() == limit) {
@@ -91,6 +93,6 @@ final class SelectedPage {
 
   private CompletionStage<Page> result(OptionalLong continueFrom) {
     events.removeIf(event -> event.version() <= deletedTo);
-    return completedFuture(new Page(events, continueFrom, deletedTo));
+    return completedFuture(new Page(events, continueFrom, deletedTo, expiredTo));
   }
 }

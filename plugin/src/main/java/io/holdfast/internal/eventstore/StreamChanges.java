@@ -79,8 +79,11 @@ final class StreamChanges {
           if (expected instanceof ExpectedVersion.StreamExists && !found.exists()) {
             return completedFuture(new StreamReply.Conflict(expected, found.version(), null));
           }
+          long before = lastDeleted(change, found.version()) + 1;
           StreamChange bounded =
-              new StreamChange.Truncate(lastDeleted(change, found.version()) + 1);
+              change instanceof StreamChange.Truncate
+                  ? new StreamChange.Truncate(before)
+                  : new StreamChange.DeleteBefore(before);
           return ask(streamId, bounded, ExpectedVersion.any(), began).thenApply(Answer::reply);
         });
   }
@@ -162,7 +165,8 @@ final class StreamChanges {
   private static StreamReply.ToChange judgeDeletion(
       long lastDeleted, StreamReply.Conflict conflict, StreamReply.Info found) {
     boolean wasTooShort = conflict.actualVersion() < lastDeleted; // No attempt can have matched.
-    if (wasTooShort || found.deletedTo() < lastDeleted) {
+    boolean isOnlyTruncated = found.truncated() && found.deletedTo() == lastDeleted;
+    if (wasTooShort || isOnlyTruncated || found.deletedTo() < lastDeleted) {
       return conflict;
     }
     return found.deletedTo() == lastDeleted ? found : new StreamReply.Unknown(CANNOT_TELL);

@@ -109,8 +109,44 @@ record StreamInfos(Streams streams) {
         });
   }
 
+  /**
+   * The stream as a read has found it. If events were deleted during the read, it asks again: only
+   * the actor knows whether they were truncated. It may then name a later deletion, so the caller
+   * must drop the events before the first version.
+   *
+   * @param before the stream when the read began
+   * @param deletedTo the last version that the read has found deleted; 0 for none
+   * @param expiredTo the last version that it has passed over for its age; 0 for none
+   */
+  CompletionStage<StreamInfo> afterRead(
+      String streamId, StreamReply.Info before, long deletedTo, long expiredTo) {
+    if (deletedTo <= before.deletedTo()) {
+      return CompletableFuture.completedFuture(described(streamId, before, expiredTo));
+    }
+    return info(streamId, ReadConsistency.LINEARIZABLE)
+        .thenApply(now ->
+            new StreamReply.Info(
+                before.version(),
+                Math.min(Math.max(deletedTo, now.deletedTo()), before.version()),
+                before.closed(),
+                before.metadata(),
+                before.metadataRevision(),
+                now.truncated(),
+                before.limitsTruncate()))
+        .thenApply(after -> described(streamId, after, expiredTo));
+  }
+
   static StreamInfo described(String streamId, StreamReply.Info info) {
+    return described(streamId, info, /* expiredTo= */ 0);
+  }
+
+  private static StreamInfo described(String streamId, StreamReply.Info info, long expiredTo) {
     return new StreamInfo(
-        streamId, info.version(), KeptEvents.firstVersion(info), info.closed(), info.metadata());
+        streamId,
+        info.version(),
+        KeptEvents.firstVersion(info),
+        info.closed(),
+        info.metadata(),
+        KeptEvents.truncatedTo(info, expiredTo));
   }
 }

@@ -317,7 +317,13 @@ final class CachedStream {
 
   RecoveredStream recovered() {
     return new RecoveredStream(
-        highestSequenceNr(), deletedTo(), content.properties(), epoch(), sizes, lastAuthor);
+        highestSequenceNr(),
+        deletedTo(),
+        content.properties(),
+        content.truncation(),
+        epoch(),
+        sizes,
+        lastAuthor);
   }
 
   /**

@@ -49,7 +49,7 @@ final class ColdStreams {
 
     default RecoveredStream state(SizeBound sizes) {
       return new RecoveredStream(
-          head(), row().deletedTo(), row().properties(), row().epoch(), sizes);
+          head(), row().deletedTo(), row().properties(), row().truncation(), row().epoch(), sizes);
     }
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StreamTakenException;
 import io.holdfast.internal.memory.SizeBound;
@@ -12,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -106,9 +108,17 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
         });
   }
 
-  /** Stores a deletion and the actor's opaque data, if the stream still has the expected epoch. */
+  /**
+   * Stores a deletion and the actor's opaque data, if the stream still has the expected epoch.
+   *
+   * @param truncation empty if it does not change
+   */
   CompletionStage<RowUpdate> recordChange(
-      String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch);
+      String persistenceId,
+      long deletedTo,
+      @Nullable String properties,
+      long expectedEpoch,
+      Optional<Truncation> truncation);
 
   /**
    * Records that a transaction relies on the stream's version without appending to it, if the

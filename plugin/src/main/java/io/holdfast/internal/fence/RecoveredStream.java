@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.memory.SizeBound;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +21,13 @@ public record RecoveredStream(
     long highestSequenceNr,
     long deletedTo,
     @Nullable String properties,
+    Truncation truncation,
     long epoch,
     SizeBound sizes,
     Author lastAuthor) {
   /** A stream without an owner. */
   public RecoveredStream(long highestSequenceNr, long deletedTo, @Nullable String properties) {
-    this(highestSequenceNr, deletedTo, properties, 0, SizeBound.NONE);
+    this(highestSequenceNr, deletedTo, properties, Truncation.NONE, 0, SizeBound.NONE);
   }
 
   /** A stream whose last author is not known. */
@@ -33,15 +35,17 @@ public record RecoveredStream(
       long highestSequenceNr,
       long deletedTo,
       @Nullable String properties,
+      Truncation truncation,
       long epoch,
       SizeBound sizes) {
-    this(highestSequenceNr, deletedTo, properties, epoch, sizes, Author.UNKNOWN);
+    this(highestSequenceNr, deletedTo, properties, truncation, epoch, sizes, Author.UNKNOWN);
   }
 
   /** Whether both have the same events and properties, whoever owns them. */
   public boolean hasContentOf(RecoveredStream other) {
     return highestSequenceNr == other.highestSequenceNr
         && deletedTo == other.deletedTo
-        && Objects.equals(properties, other.properties);
+        && Objects.equals(properties, other.properties)
+        && truncation.equals(other.truncation);
   }
 }

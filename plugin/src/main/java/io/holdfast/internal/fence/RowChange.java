@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import java.util.Optional;
@@ -57,25 +58,27 @@ final class RowChange {
   CompletionStage<CachedStream> delete(CachedStream stream, long deleteTo, Moment askedAt) {
     return deleteTo <= stream.deletedTo()
         ? purgeAfterChange(stream)
-        : run(stream, deleteTo, Optional.empty(), askedAt);
+        : run(stream, new Writer.Change(deleteTo, Optional.empty()), askedAt);
   }
 
   /**
    * Makes a change. If there is nothing to change, a fence read confirms that: another writer may
-   * have taken the stream and added events.
-   *
-   * @param deleteTo is lowered to the stream's highest sequence number
-   * @param properties empty to leave them unchanged
+   * have taken the stream and added events. A deletion ends at the stream's highest sequence
+   * number.
    */
-  CompletionStage<CachedStream> run(
-      CachedStream stream, long deleteTo, Optional<String> properties, Moment askedAt) {
-    long to = Math.max(stream.deletedTo(), Math.min(deleteTo, stream.highestSequenceNr()));
-    if (to == stream.deletedTo() && properties.isEmpty()) {
+  CompletionStage<CachedStream> run(CachedStream stream, Writer.Change change, Moment askedAt) {
+    StreamContent before = stream.content();
+    long to = Math.max(stream.deletedTo(), Math.min(change.deleteTo(), stream.highestSequenceNr()));
+    Truncation truncation = change.truncation().orElse(before.truncation());
+    if (to == stream.deletedTo()
+        && change.properties().isEmpty()
+        && truncation.equals(before.truncation())) {
       return confirmOwnership(stream, askedAt).thenCompose(this::purgeAfterChange);
     }
-    String newProperties = properties.orElse(stream.content().properties());
+    String properties = change.properties().orElse(before.properties());
     return removeCopies(stream, to)
-        .thenCompose(removed -> record(stream, stream.highestSequenceNr(), to, newProperties))
+        .thenCompose(
+            removed -> record(stream, stream.highestSequenceNr(), to, properties, truncation))
         .thenCompose(this::purgeAfterChange);
   }
 
@@ -115,7 +118,13 @@ final class RowChange {
                   .formatted(stream.persistenceId, sequenceNr, stream.highestSequenceNr()),
               Effect.NONE));
     }
-    return record(stream, sequenceNr, /* deleteTo= */ sequenceNr, stream.content().properties())
+    StreamContent before = stream.content();
+    return record(
+            stream,
+            sequenceNr,
+            /* deleteTo= */ sequenceNr,
+            before.properties(),
+            before.truncation())
         .thenApply(CachedStream::purged); // There are no rows to delete.
   }
 
@@ -151,10 +160,15 @@ final class RowChange {
 
   /** Records a change in the stream's row, and then in memory. A new stream is created first. */
   private CompletionStage<CachedStream> record(
-      CachedStream stream, long newHighest, long deleteTo, @Nullable String properties) {
+      CachedStream stream,
+      long newHighest,
+      long deleteTo,
+      @Nullable String properties,
+      Truncation truncation) {
     stream.beginWrite();
     StreamContent changed =
-        new StreamContent(newHighest, deleteTo, stream.content().purgedTo(), properties);
+        new StreamContent(
+            newHighest, deleteTo, stream.content().purgedTo(), properties, truncation);
     return bidding
         .createIfNew(stream)
         .thenCompose(tenure -> recordAsOwner(tenure, stream, changed));
@@ -163,9 +177,12 @@ final class RowChange {
   private CompletionStage<CachedStream> recordAsOwner(
       Tenure tenure, CachedStream stream, StreamContent changed) {
     String id = stream.persistenceId;
+    Optional<Truncation> truncation =
+        Optional.of(changed.truncation()).filter(it -> !it.equals(stream.content().truncation()));
     CompletionStage<RowUpdate> recorded =
         tenure.isClaimed()
-            ? storage.recordChange(id, changed.deletedTo(), changed.properties(), tenure.epoch())
+            ? storage.recordChange(
+                id, changed.deletedTo(), changed.properties(), tenure.epoch(), truncation)
             : storeWinner(id, tenure, changed, /* checkedBy= */ null);
     return recorded
         .thenCompose(update -> requireApplied(stream, update))
@@ -214,7 +231,8 @@ final class RowChange {
     StreamOwnership won = requireNonNull(tenure.wonRow());
     StreamOwnership owned =
         new StreamOwnership(
-            writer, tenure.epoch(), won.head(), content.deletedTo(), content.properties());
+                writer, tenure.epoch(), won.head(), content.deletedTo(), content.properties())
+            .with(content.truncation());
     return storage
         .takeOwnership(persistenceId, owned.withCheckBy(checkedBy), won)
         .thenApply(RowUpdate::once);

@@ -108,8 +108,7 @@ public final class ScannedStreams {
               && after.filter(before::isUnchangedIn).isPresent()
               && (tail == null || tail.verdict(before, evidence, after) == Verdict.SETTLED);
       long sequenceNr = complete ? end : settledTo;
-      return new SettledStream(
-          before.deletedTo(), sequenceNr, complete, before.properties(), /* inDoubt= */ null);
+      return SettledStream.of(before, sequenceNr, complete, /* inDoubt= */ null);
     }
   }
 

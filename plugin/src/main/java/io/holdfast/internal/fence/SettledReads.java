@@ -230,11 +230,11 @@ public final class SettledReads {
   }
 
   private static SettledStream inDoubt(StreamOwnership row, long to, StoredBatch tail) {
-    return new SettledStream(row.deletedTo(), to, /* complete= */ false, row.properties(), tail);
+    return SettledStream.of(row, to, /* complete= */ false, tail);
   }
 
   private static SettledStream upTo(StreamOwnership row, long sequenceNr, boolean complete) {
-    return new SettledStream(row.deletedTo(), sequenceNr, complete, row.properties(), null);
+    return SettledStream.of(row, sequenceNr, complete, /* inDoubt= */ null);
   }
 
   /**

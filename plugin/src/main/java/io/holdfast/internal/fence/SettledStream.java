@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.StoredBatch;
@@ -24,30 +25,51 @@ public record SettledStream(
     long sequenceNr,
     boolean complete,
     @Nullable String properties,
+    Truncation truncation,
     @Nullable StoredBatch inDoubt,
     @Nullable LogEntry suspectedLoss) {
   static final SettledStream NOTHING = new SettledStream(0, 0, true, null, null);
 
-  /** A stream without a suspected loss. */
+  /** A stream without a truncation or a suspected loss. */
   public SettledStream(
       long deletedTo,
       long sequenceNr,
       boolean complete,
       @Nullable String properties,
       @Nullable StoredBatch inDoubt) {
-    this(deletedTo, sequenceNr, complete, properties, inDoubt, /* suspectedLoss= */ null);
+    this(
+        deletedTo,
+        sequenceNr,
+        complete,
+        properties,
+        Truncation.NONE,
+        inDoubt,
+        /* suspectedLoss= */ null);
+  }
+
+  /** The stream of this row, without a suspected loss. */
+  static SettledStream of(
+      StreamOwnership row, long sequenceNr, boolean complete, @Nullable StoredBatch inDoubt) {
+    return new SettledStream(
+        row.deletedTo(),
+        sequenceNr,
+        complete,
+        row.properties(),
+        row.truncation(),
+        inDoubt,
+        /* suspectedLoss= */ null);
   }
 
   SettledStream withSuspectedLoss(LogEntry batch) {
     return new SettledStream(
-        deletedTo, sequenceNr, /* complete= */ false, properties, inDoubt, batch);
+        deletedTo, sequenceNr, /* complete= */ false, properties, truncation, inDoubt, batch);
   }
 
   /** The stream after the log has shown where it ends: before the batch in doubt, or with it. */
   SettledStream resolvedAt(long end) {
     boolean isComplete = suspectedLoss == null;
     return new SettledStream(
-        deletedTo, end, isComplete, properties, /* inDoubt= */ null, suspectedLoss);
+        deletedTo, end, isComplete, properties, truncation, /* inDoubt= */ null, suspectedLoss);
   }
 
   /**

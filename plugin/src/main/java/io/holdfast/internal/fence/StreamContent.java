@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static io.holdfast.internal.errors.Invariant.NOTHING_LOST;
 
+import io.holdfast.internal.criteria.Truncation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param properties the data that the stream's actor keeps with the stream
  */
 record StreamContent(
-    long highestSequenceNr, long deletedTo, long purgedTo, @Nullable String properties) {
-  static final StreamContent EMPTY = new StreamContent(0, 0, 0, null);
+    long highestSequenceNr,
+    long deletedTo,
+    long purgedTo,
+    @Nullable String properties,
+    Truncation truncation) {
+  static final StreamContent EMPTY = new StreamContent(0, 0, 0, null, Truncation.NONE);
 
   StreamContent {
     assert purgedTo <= deletedTo && deletedTo <= highestSequenceNr
@@ -27,14 +32,15 @@ record StreamContent(
 
   /** The content of a stream whose last deletion is complete. */
   static StreamContent of(StreamOwnership row, long highestSequenceNr) {
-    return new StreamContent(highestSequenceNr, row.deletedTo(), row.deletedTo(), row.properties());
+    return new StreamContent(
+        highestSequenceNr, row.deletedTo(), row.deletedTo(), row.properties(), row.truncation());
   }
 
   StreamContent withHighest(long sequenceNr) {
-    return new StreamContent(sequenceNr, deletedTo, purgedTo, properties);
+    return new StreamContent(sequenceNr, deletedTo, purgedTo, properties, truncation);
   }
 
   StreamContent withPurgedTo(long sequenceNr) {
-    return new StreamContent(highestSequenceNr, deletedTo, sequenceNr, properties);
+    return new StreamContent(highestSequenceNr, deletedTo, sequenceNr, properties, truncation);
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.criteria.Truncation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -43,6 +44,7 @@ public record StreamOwnership(
     long head,
     long deletedTo,
     @Nullable String properties,
+    Truncation truncation,
     List<Bid> bids,
     @Nullable UUID checkedBy,
     long claimedEpoch,
@@ -61,7 +63,7 @@ public record StreamOwnership(
   /** The row of a stream that its owner has claimed. */
   public StreamOwnership(
       UUID owner, long epoch, long head, long deletedTo, @Nullable String properties) {
-    this(owner, epoch, head, deletedTo, properties, List.of(), null, epoch, false);
+    this(owner, epoch, head, deletedTo, properties, Truncation.NONE, List.of(), null, epoch, false);
   }
 
   /**
@@ -112,10 +114,20 @@ public record StreamOwnership(
     long epoch = last.owner().epoch();
     long deletedTo = before == null ? 0 : before.deletedTo;
     String properties = before == null ? null : before.properties;
+    Truncation truncation = before == null ? Truncation.NONE : before.truncation;
     UUID checkedBy = before == null ? null : before.checkedBy;
     long claimedEpoch = before == null ? 0 : before.claimedEpoch;
     return new StreamOwnership(
-        owner, epoch, last.head(), deletedTo, properties, bids, checkedBy, claimedEpoch, false);
+        owner,
+        epoch,
+        last.head(),
+        deletedTo,
+        properties,
+        truncation,
+        bids,
+        checkedBy,
+        claimedEpoch,
+        false);
   }
 
   /**
@@ -170,19 +182,52 @@ public record StreamOwnership(
   /** The row after another writer has claimed the stream. */
   StreamOwnership takenBy(UUID nextOwner, long nextEpoch, long nextHead) {
     return new StreamOwnership(nextOwner, nextEpoch, nextHead, deletedTo, properties)
+        .with(truncation)
         .withCheckBy(checkedBy);
+  }
+
+  public StreamOwnership with(Truncation other) {
+    return new StreamOwnership(
+        owner,
+        epoch,
+        head,
+        deletedTo,
+        properties,
+        other,
+        bids,
+        checkedBy,
+        claimedEpoch,
+        isContested);
   }
 
   public StreamOwnership withCheckBy(@Nullable UUID transaction) {
     return new StreamOwnership(
-        owner, epoch, head, deletedTo, properties, bids, transaction, claimedEpoch, isContested);
+        owner,
+        epoch,
+        head,
+        deletedTo,
+        properties,
+        truncation,
+        bids,
+        transaction,
+        claimedEpoch,
+        isContested);
   }
 
   private StreamOwnership withContest(boolean contested) {
     return contested == isContested
         ? this
         : new StreamOwnership(
-            owner, epoch, head, deletedTo, properties, bids, checkedBy, claimedEpoch, contested);
+            owner,
+            epoch,
+            head,
+            deletedTo,
+            properties,
+            truncation,
+            bids,
+            checkedBy,
+            claimedEpoch,
+            contested);
   }
 
   /** Whether a later row differs at most in who has checked the stream, or begun to claim it. */

@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -58,8 +59,17 @@ public final class Writer<R> {
   private final RowChange rowChange;
   private final Sealing sealing;
 
-  /** The arguments of {@link #change(String, long, Optional)}. */
-  public record Change(long deleteTo, Optional<String> properties) {}
+  /**
+   * The arguments of {@link #change(String, long, Optional)}.
+   *
+   * @param truncation empty to leave it unchanged
+   */
+  public record Change(
+      long deleteTo, Optional<String> properties, Optional<Truncation> truncation) {
+    public Change(long deleteTo, Optional<String> properties) {
+      this(deleteTo, properties, Optional.empty());
+    }
+  }
 
   public Writer(
       UUID id,
@@ -350,8 +360,7 @@ public final class Writer<R> {
             loader
                 .reloaded(stream)
                 .thenCompose(known -> decide.apply(known.recovered()))
-                .thenCompose(
-                    change -> rowChange.run(stream, change.deleteTo(), change.properties(), asked))
+                .thenCompose(change -> rowChange.run(stream, change, asked))
                 .thenApply(CachedStream::recovered));
   }
 

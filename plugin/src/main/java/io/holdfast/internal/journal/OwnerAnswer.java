@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.memory.SizeBound;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -37,6 +38,7 @@ public sealed interface OwnerAnswer extends NoSerializationVerificationNeeded {
       long highestSequenceNr,
       long deletedTo,
       @Nullable String properties,
+      Truncation truncation,
       long epoch,
       SizeBound sizes)
       implements OwnerAnswer {}

@@ -3,6 +3,7 @@ package io.holdfast.internal.journal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.serialization.RecordedEvent;
 import java.util.List;
 import java.util.Optional;
@@ -135,6 +136,7 @@ public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
       long correlation,
       long deleteTo,
       Optional<String> properties,
+      Truncation truncation,
       ActorRef replyTo)
       implements OwnerRequest {
     public Change {

@@ -18,6 +18,7 @@ import io.holdfast.internal.metrics.TimedOperation;
 import io.holdfast.serialization.RecordedEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -122,6 +123,7 @@ public final class OwnerRequests {
         now.highestSequenceNr(),
         now.deletedTo(),
         now.properties(),
+        now.truncation(),
         now.epoch(),
         now.sizes());
   }
@@ -135,7 +137,8 @@ public final class OwnerRequests {
         change.persistenceId(),
         stream -> {
           long to = KeptDeletions.deletedTo(change.deleteTo(), stream.properties());
-          return CompletableFuture.completedFuture(new Writer.Change(to, change.properties()));
+          return CompletableFuture.completedFuture(
+              new Writer.Change(to, change.properties(), Optional.of(change.truncation())));
         });
   }
 

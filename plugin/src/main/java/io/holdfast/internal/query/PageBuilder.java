@@ -66,6 +66,6 @@ public final class PageBuilder {
   Page build(long foundDeletedTo) {
     List<VersionedEvent> kept =
         events.stream().filter(event -> event.version() > foundDeletedTo).toList();
-    return new Page(kept, continueFrom, foundDeletedTo);
+    return new Page(kept, continueFrom, foundDeletedTo, /* expiredTo= */ 0);
   }
 }

@@ -16,6 +16,7 @@ import io.holdfast.internal.cassandra.memory.ReadAhead;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.criteria.QueryItem;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.paging.FeedRow;
 import io.holdfast.internal.feed.search.RowSearch;
@@ -38,7 +39,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -140,11 +143,20 @@ public final class StreamReader implements StoredStreams {
    * @param continueFrom the next {@code fromVersion} (when reading backwards, the next {@code
    *     toVersion}); empty if the range has no more events
    * @param foundDeletedTo events up to this version were found deleted during the read; 0 for none
+   * @param expiredTo the highest version that the read has passed over for its age; 0 for none
    */
-  public record Page(List<VersionedEvent> events, OptionalLong continueFrom, long foundDeletedTo) {}
+  public record Page(
+      List<VersionedEvent> events, OptionalLong continueFrom, long foundDeletedTo, long expiredTo) {
+    /** This page, if the read has also found these versions deleted and expired. */
+    public Page after(long deleted, long expired) {
+      return new Page(
+          events, continueFrom, Math.max(foundDeletedTo, deleted), Math.max(expiredTo, expired));
+    }
+  }
 
   /** The versions of a stream, and the properties that its actor has stored. */
-  public record Extent(long deletedTo, long version, @Nullable String properties) {}
+  public record Extent(
+      long deletedTo, long version, @Nullable String properties, Truncation truncation) {}
 
   /** An event of the feed, with the offset after it. */
   public record FeedItem(String streamId, VersionedEvent event, FeedOffset offset) {}
@@ -212,7 +224,8 @@ public final class StreamReader implements StoredStreams {
   public CompletionStage<Extent> extent(String streamId) {
     return end.guard(
         Stages.on(executor, settled.whole(streamId))
-            .thenApply(all -> new Extent(all.deletedTo(), all.sequenceNr(), all.properties()))
+            .thenApply(all ->
+                new Extent(all.deletedTo(), all.sequenceNr(), all.properties(), all.truncation()))
             .toCompletableFuture());
   }
 
@@ -264,26 +277,28 @@ public final class StreamReader implements StoredStreams {
   private CompletionStage<Page> collect(
       String streamId, Range range, int limit, long maxBytes, ToLongFunction<EventData> sizeOf) {
     return skipExpired(streamId, range)
-        .thenCompose(skipped ->
-            fill(streamId, range.from(skipped.next()), limit, maxBytes, sizeOf)
-                .thenApply(page ->
-                    page.foundDeletedTo() < skipped.foundDeletedTo()
-                        ? new Page(page.events(), page.continueFrom(), skipped.foundDeletedTo())
-                        : page));
+        .thenCompose(skipped -> {
+          long skippedTo = skipped.next() > range.fromVersion() ? skipped.next() - 1 : 0;
+          return fill(streamId, range.from(skipped.next()), limit, maxBytes, sizeOf)
+              .thenApply(page -> page.after(skipped.foundDeletedTo(), skippedTo));
+        });
   }
 
   /** Collects one page within the node's memory budget for reads. */
   private CompletionStage<Page> fill(
       String streamId, Range range, int limit, long maxBytes, ToLongFunction<EventData> sizeOf) {
     long memoryOfFullPage = PageSize.held(/* rows= */ 1, Math.min(maxBytes, Integer.MAX_VALUE));
+    LongAccumulator expiredTo = new LongAccumulator(Math::max, 0);
+    EventPages.Range rows = rowRange(range, limit, expiredTo::accumulate);
     return new CollectedRead(
             storage.readBudget(),
-            /* open= */ () -> storage.eventPages(streamId, rowRange(range, limit)),
+            /* open= */ () -> storage.eventPages(streamId, rows),
             decoder,
             /* builders= */ () -> new PageBuilder(range, limit, maxBytes, sizeOf),
             memoryOfFullPage,
             executor)
-        .read();
+        .read()
+        .thenApply(page -> page.after(/* deleted= */ 0, expiredTo.get()));
   }
 
   /**
@@ -328,7 +343,7 @@ public final class StreamReader implements StoredStreams {
 
   private CompletionStage<ReadAhead<EventRow>> openPages(String streamId, Range range) {
     return afterExpired(streamId, range)
-        .thenApply(next -> rowRange(range.from(next), Long.MAX_VALUE))
+        .thenApply(next -> rowRange(range.from(next), Long.MAX_VALUE, _ -> {}))
         .thenCompose(rows -> storage.readEvents(streamId, rows, Use.byConsumer()));
   }
 
@@ -400,14 +415,22 @@ public final class StreamReader implements StoredStreams {
     return new FeedItem(found.row().persistenceId(), decoder.of(found.row()), found.offset());
   }
 
-  private EventPages.Range rowRange(Range range, long limit) {
+  /**
+   * @param onExpired gets the version of each row that is left out for its age
+   */
+  private EventPages.Range rowRange(Range range, long limit, LongConsumer onExpired) {
     return new EventPages.Range(
         range.fromVersion(),
         range.toVersion(),
         range.isUnfiltered() ? limit : Long.MAX_VALUE, // A filter may skip any number of rows.
         pageSize(),
         range.reverse(),
-        row -> range.includes(row.timestampMillis(), row.type(), row.tags()),
+        row -> {
+          if (row.timestampMillis() < range.oldestMillis()) {
+            onExpired.accept(row.sequenceNr());
+          }
+          return range.includes(row.timestampMillis(), row.type(), row.tags());
+        },
         range.filter(),
         range.sizes());
   }

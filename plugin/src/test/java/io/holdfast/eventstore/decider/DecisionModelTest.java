@@ -22,7 +22,7 @@ class DecisionModelTest {
   }
 
   @Test
-  void aQueryByClassIgnoresOtherClassesAndErasedEvents() {
+  void aQueryByClassIgnoresOtherClassesAndErasedEventsWithOtherTags() {
     DecisionModel<Integer> seats =
         DecisionModel.of(
             EventQuery.types(Subscribed.class).withTags("course:c1"),
@@ -34,7 +34,7 @@ class DecisionModelTest {
     DecisionModel<Integer> folded =
         seats
             .after(event("Defined", new Defined(), "course:c1"))
-            .after(event("Subscribed", new ErasedPayload("s7"), "course:c1"))
+            .after(event("Subscribed", new ErasedPayload("s7"), "course:c2"))
             .after(event("Subscribed", new Subscribed(), "course:c2"))
             .after(event("Subscribed", new Subscribed(), "course:c1"));
 

@@ -20,7 +20,12 @@ class FoldedStateTest {
   private final FoldedState<Integer> initial =
       new FoldedState<>(
           DecisionModel.of(
-              EventQuery.all(), Integer.class, 0, Integer::sum, StatePolicy.immutable()),
+              EventQuery.all(),
+              Integer.class,
+              0,
+              Integer::sum,
+              StatePolicy.immutable(),
+              (sum, _) -> sum),
           1,
           0);
 
@@ -58,9 +63,11 @@ class FoldedStateTest {
   void isNoPartOfALimitedStreamThatHasLostTheNextEvents() {
     StreamMetadata year = StreamMetadata.none().withMaxAge(Duration.ofDays(365));
     FoldedState<Integer> half =
-        FoldedState.begin(initial.model(), new StreamInfo("stream", 2_000, 1, false, year))
+        FoldedState.begin(initial.model(), new StreamInfo("stream", 2_000, 1, false, year, 0))
             .after(List.of(), 1_000);
-    assertThat(half.isPartOf(new StreamInfo("stream", 2_000, 1_001, false, year))).isTrue();
-    assertThat(half.isPartOf(new StreamInfo("stream", 2_000, 2_001, false, year))).isFalse();
+    assertThat(half.isPartOf(new StreamInfo("stream", 2_000, 1_001, false, year, 0))).isTrue();
+    assertThat(half.isPartOf(new StreamInfo("stream", 2_000, 2_001, false, year, 0))).isFalse();
+    assertThat(half.isPartOf(new StreamInfo("stream", 2_000, 1, false, year, 1_000))).isTrue();
+    assertThat(half.isPartOf(new StreamInfo("stream", 2_000, 1, false, year, 1_001))).isFalse();
   }
 }

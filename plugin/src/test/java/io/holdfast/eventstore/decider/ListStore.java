@@ -57,7 +57,7 @@ final class ListStore {
     return new ReadStreamResult(
         events.subList(from, to),
         to < events.size() ? OptionalLong.of(to + 1L) : OptionalLong.empty(),
-        new StreamInfo("stream", events.size(), firstVersion, false, StreamMetadata.none()),
+        new StreamInfo("stream", events.size(), firstVersion, false, StreamMetadata.none(), 0),
         to);
   }
 

@@ -163,7 +163,8 @@ class StreamProtocolSerializerTest {
         "append-batch-to-stream",
         new StreamCommand.AppendBatch(
             List.of(json), ExpectedVersion.streamExists(), DRAWN, client()));
-    messages.put("truncate", change(new StreamChange.Truncate(7), ExpectedVersion.any()));
+    messages.put("truncate", change(new StreamChange.DeleteBefore(7), ExpectedVersion.any()));
+    messages.put("truncate-with-kind", change(new StreamChange.Truncate(7), ExpectedVersion.any()));
     messages.put("delete", change(new StreamChange.Delete(), ExpectedVersion.exactly(9)));
     messages.put("close", change(new StreamChange.Close(), ExpectedVersion.streamExists()));
     StreamMetadata metadata =
@@ -178,12 +179,14 @@ class StreamProtocolSerializerTest {
             new StreamChange.SetMetadata(StreamMetadata.none(), OptionalLong.empty()),
             ExpectedVersion.noStream()));
     messages.put("get-info", new StreamCommand.GetInfo(LINEARIZABLE, client()));
-    messages.put("info", new StreamReply.Info(9, 3, true, metadata, 0));
-    messages.put("info-of-new", new StreamReply.Info(0, 0, false, StreamMetadata.none(), 0));
+    messages.put("info", new StreamReply.Info(9, 3, true, metadata, 0, false, false));
+    messages.put(
+        "info-of-new", new StreamReply.Info(0, 0, false, StreamMetadata.none(), 0, false, false));
     messages.put(
         "set-metadata-at-revision",
         change(new StreamChange.SetMetadata(metadata, OptionalLong.of(0)), ExpectedVersion.any()));
-    messages.put("info-with-revision", new StreamReply.Info(9, 3, true, metadata, 4));
+    messages.put("info-with-revision", new StreamReply.Info(9, 3, true, metadata, 4, false, false));
+    messages.put("info-of-truncated", new StreamReply.Info(9, 3, true, metadata, 4, true, true));
     messages.put("closed", new StreamReply.Closed());
     messages.put(
         "already-appended",

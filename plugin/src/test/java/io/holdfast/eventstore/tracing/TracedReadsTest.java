@@ -66,7 +66,7 @@ class TracedReadsTest {
   private static final StreamDomainEvent<?> ONE = event(1, EventMetadata.empty());
   private static final StreamDomainEvent<?> TWO = event(2, EventMetadata.empty());
   private static final StreamInfo INFO =
-      new StreamInfo("order-17", 7, 1, false, StreamMetadata.none());
+      new StreamInfo("order-17", 7, 1, false, StreamMetadata.none(), 0);
   private static final StreamSnapshot<Integer> SNAPSHOT =
       new StreamSnapshot<>("order-17", "total", 1, 1, 7, 250);
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ProgressSearchTest {
   private static final int STEPS = 7;
   private static final StreamReply.Info STREAM =
-      new StreamReply.Info(1, 0, false, StreamMetadata.none(), 0);
+      new StreamReply.Info(1, 0, false, StreamMetadata.none(), 0, false, false);
 
   enum Bug {
     NONE,

@@ -16,7 +16,8 @@ class AdvisoryLockTest {
   private final List<AdvisoryLock.Expired> leases = new ArrayList<>();
   private final AdvisoryLock lock =
       new AdvisoryLock(
-          () -> new StreamReply.Info(7, 0, false, StreamMetadata.none(), 0), leases::add);
+          () -> new StreamReply.Info(7, 0, false, StreamMetadata.none(), 0, false, false),
+          leases::add);
 
   private TestInbox<StreamReply.ToGetInfo> send(long owner, boolean wanted) {
     TestInbox<StreamReply.ToGetInfo> reply = TestInbox.create();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.settings.BatchSettings;
 import io.holdfast.serialization.RecordedEvent;
 import java.util.List;
@@ -26,7 +27,8 @@ class AppendGroupTest {
   private final PendingCommands pending =
       new PendingCommands(100, 1_000_000, "holdfast.event-store");
   private Answers answers;
-  private StreamState state = new StreamState(SETTINGS, 0, 0, StreamProperties.NONE);
+  private StreamState state =
+      new StreamState(SETTINGS, 0, 0, StreamProperties.NONE, Truncation.NONE);
 
   @BeforeEach
   void start() {
@@ -50,7 +52,7 @@ class AppendGroupTest {
     for (PendingAppend append : appends) {
       assertThat(pending.offer(append)).isEmpty();
     }
-    state = new StreamState(SETTINGS, version, 0, StreamProperties.NONE);
+    state = new StreamState(SETTINGS, version, 0, StreamProperties.NONE, Truncation.NONE);
     return take(settings);
   }
 

@@ -14,6 +14,7 @@ import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.attempt.UnansweredAttempts;
 import io.holdfast.internal.attempt.UnresolvedTerms;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.serialization.EventData;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -183,7 +184,8 @@ class AttemptSearchTest {
               SETTINGS,
               events.length(),
               deletedTo,
-              properties == null ? StreamProperties.NONE : properties);
+              properties == null ? StreamProperties.NONE : properties,
+              Truncation.NONE);
       state.beginRecentIds();
       for (int i = deletedTo; i < events.length(); i++) {
         state.addRecentId(events.substring(i, i + 1), i + 1L, 0);

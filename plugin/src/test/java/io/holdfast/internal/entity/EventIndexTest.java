@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.SerializedPayload;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.apache.pekko.util.ByteString;
@@ -24,7 +24,8 @@ class EventIndexTest {
       new SerializedPayload("x", ByteString.emptyByteString());
 
   private final List<EventData> events = new ArrayList<>();
-  private StreamState state = new StreamState(SETTINGS, 0, 0, StreamProperties.NONE);
+  private StreamState state =
+      new StreamState(SETTINGS, 0, 0, StreamProperties.NONE, Truncation.NONE);
   private int searches;
   private int searched;
 
@@ -37,7 +38,9 @@ class EventIndexTest {
 
   /** As after a recovery. */
   private void forget() {
-    state = new StreamState(SETTINGS, events.size(), state.deletedTo(), StreamProperties.NONE);
+    state =
+        new StreamState(
+            SETTINGS, events.size(), state.deletedTo(), StreamProperties.NONE, Truncation.NONE);
   }
 
   /** The version that stands in the way; 0 if none does. */
@@ -98,7 +101,7 @@ class EventIndexTest {
     Random random = new Random(seed);
     for (int round = 0; round < 300; round++) {
       events.clear();
-      state = new StreamState(SETTINGS, 0, 0, StreamProperties.NONE);
+      state = new StreamState(SETTINGS, 0, 0, StreamProperties.NONE, Truncation.NONE);
       for (int step = 0; step < 100; step++) {
         int choice = random.nextInt(100);
         if (choice < 60) {
@@ -106,7 +109,7 @@ class EventIndexTest {
         } else if (choice < 62) {
           forget();
         } else if (choice < 63) {
-          state.change(new StreamState.Effect(random.nextInt(events.size() + 1), Optional.empty()));
+          state.change(state.effectOfExpiry(random.nextInt(events.size() + 1)));
         } else {
           EventQuery query = draw(random);
           long after = random.nextInt(events.size() + 1);

@@ -19,6 +19,7 @@ import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.attempt.UnansweredAttempts;
 import io.holdfast.internal.cassandra.memory.Overloads;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.errors.StreamTakenException;
@@ -155,7 +156,9 @@ class StreamEntityTest {
 
   private void answerWithVersion(OwnerRequest recover, long version) {
     answer(
-        recover, new OwnerAnswer.State(recover.correlation(), version, 0, null, 1, SizeBound.NONE));
+        recover,
+        new OwnerAnswer.State(
+            recover.correlation(), version, 0, null, Truncation.NONE, 1, SizeBound.NONE));
   }
 
   /** The event store's own appends are not checked in full before they are sent. */
@@ -215,7 +218,9 @@ class StreamEntityTest {
   private void answerInEpoch(long epoch) throws InterruptedException {
     OwnerRequest recover = request(OwnerRequest.Recover.class);
     answer(
-        recover, new OwnerAnswer.State(recover.correlation(), 10, 0, null, epoch, SizeBound.NONE));
+        recover,
+        new OwnerAnswer.State(
+            recover.correlation(), 10, 0, null, Truncation.NONE, epoch, SizeBound.NONE));
   }
 
   @Test
@@ -245,7 +250,8 @@ class StreamEntityTest {
     answer(
         look,
         new OwnerAnswer.Seen(
-            new OwnerAnswer.State(look.correlation(), version, 0, null, 1, SizeBound.NONE)));
+            new OwnerAnswer.State(
+                look.correlation(), version, 0, null, Truncation.NONE, 1, SizeBound.NONE)));
     assertThat(reply(StreamReply.Version.class).version()).isEqualTo(version);
   }
 
@@ -407,7 +413,13 @@ class StreamEntityTest {
     answer(
         creation,
         new OwnerAnswer.State(
-            creation.correlation(), 0, 0, creation.properties().orElseThrow(), 1, SizeBound.NONE));
+            creation.correlation(),
+            0,
+            0,
+            creation.properties().orElseThrow(),
+            Truncation.NONE,
+            1,
+            SizeBound.NONE));
     OwnerRequest.Confirm confirm = request(OwnerRequest.Confirm.class);
     answer(confirm, new OwnerAnswer.Confirmed(confirm.correlation()));
     reply(StreamReply.Conflict.class);

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 
 class EarlyPageTest {
   private static final StreamReply.Info STATE =
-      new StreamReply.Info(1, 0, false, StreamMetadata.none(), 0);
+      new StreamReply.Info(1, 0, false, StreamMetadata.none(), 0, false, false);
   private static final SizeBound MEBIBYTE = new SizeBound(1, 1, 1 << 20);
   private static final Sized SETTLED = new Sized(STATE, MEBIBYTE, true);
   private static final Sized UNCONFIRMED = new Sized(STATE, MEBIBYTE, false);
-  private static final Page PAGE = new Page(List.of(), OptionalLong.empty(), 0);
+  private static final Page PAGE = new Page(List.of(), OptionalLong.empty(), 0, 0);
 
   private final List<CompletableFuture<Page>> reads = new ArrayList<>();
   private final List<Runnable> handedOver = new ArrayList<>();

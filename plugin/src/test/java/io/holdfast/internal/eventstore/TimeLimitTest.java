@@ -111,7 +111,7 @@ class TimeLimitTest {
   @Test
   void saysThatNothingWasRead() throws Exception {
     reachable.complete(null);
-    StreamInfo stream = new StreamInfo("s", 1, 1, false, StreamMetadata.none());
+    StreamInfo stream = new StreamInfo("s", 1, 1, false, StreamMetadata.none(), 0);
     for (CompletionStage<?> read :
         List.of(
             store.readStream("s"),

@@ -4,6 +4,7 @@ package io.holdfast.internal.feed;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.Decision;
@@ -137,7 +138,11 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
 
   @Override
   public CompletionStage<RowUpdate> recordChange(
-      String id, long deletedTo, @Nullable String properties, long epoch) {
+      String id,
+      long deletedTo,
+      @Nullable String properties,
+      long epoch,
+      Optional<Truncation> truncation) {
     StreamOwnership row = requireNonNull(claims.get(id));
     return row.epoch() == epoch
         ? replaceRow(

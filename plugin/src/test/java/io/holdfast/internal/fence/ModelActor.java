@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.errors.StreamTakenException;
@@ -464,7 +465,9 @@ final class ModelActor {
       long highest = stream.highestSequenceNr();
       if (stream.isKnown()) {
         stream
-            .foundOwned(stream.tenure(), new StreamContent(highest, highest, highest, null))
+            .foundOwned(
+                stream.tenure(),
+                new StreamContent(highest, highest, highest, null, Truncation.NONE))
             .purged();
       }
     }

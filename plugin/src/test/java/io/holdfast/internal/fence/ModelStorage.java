@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.fence.ModelEvents.Clearing;
@@ -1542,7 +1543,11 @@ final class ModelStorage {
 
     @Override
     public CompletionStage<RowUpdate> recordChange(
-        String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch) {
+        String persistenceId,
+        long deletedTo,
+        @Nullable String properties,
+        long expectedEpoch,
+        Optional<Truncation> truncation) {
       return update(
           "record deletion to " + deletedTo + " and " + properties + " if e" + expectedEpoch,
           new RecordDeletion(deletedTo, properties, expectedEpoch));

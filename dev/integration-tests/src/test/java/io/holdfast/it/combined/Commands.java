@@ -55,17 +55,29 @@ final class Commands {
     public Basket evolve(Basket basket, OrderEvent event) {
       return add(basket, event);
     }
+
+    @Override
+    public Basket stateAfterDeletion(long firstVersion) {
+      return initialState();
+    }
+
+    @Override
+    public Basket evolveErased(Basket basket, String type) {
+      return basket;
+    }
   }
 
   private static final class Shipping implements ModelDecider<Shipped, Basket, OrderEvent> {
     @Override
     public DecisionModel<Basket> model(Shipped command) {
       return DecisionModel.of(
-          Selection.SHIPPED.query(),
-          Shipped.class,
-          new Basket(new ArrayList<>()),
-          Commands::add,
-          COPIED);
+              Selection.SHIPPED.query(),
+              Shipped.class,
+              new Basket(new ArrayList<>()),
+              Commands::add,
+              COPIED,
+              (basket, _) -> basket)
+          .acceptingTruncation();
     }
 
     @Override

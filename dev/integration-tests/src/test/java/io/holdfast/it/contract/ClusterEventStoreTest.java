@@ -7,10 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.protocol.StreamCommand;
+import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.StreamHost;
+import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestCluster;
@@ -98,6 +101,19 @@ class ClusterEventStoreTest extends EventStoreContract {
     assertThat(event.timestamp()).isEqualTo(NOW.toEpochMilli());
     assertThat(Stages.get(store().getStreamVersion("shared"))).isEqualTo(1);
     EventStore.builder(system).clock(clock()).start();
+  }
+
+  /** This deletion changes nothing in the row but its truncation. */
+  @Test
+  void aClaimDoesNotMissTheDeletionOfAnEmptyTruncatedStream() {
+    fill(2);
+    Stages.get(store().truncateStream(streamId(), 3));
+    CassandraStorage storage = CassandraStorage.of(system(), "holdfast");
+    StreamOwnership read = Stages.get(storage.readOwnership(streamId())).orElseThrow();
+
+    Stages.get(store().deleteStream(streamId(), ExpectedVersion.any()));
+
+    assertThat(Stages.get(storage.takeOwnership(streamId(), read, read))).isFalse();
   }
 
   /** Stops the stream's entity, wherever it is: the next call wakes a new one. */

@@ -219,6 +219,11 @@ interface DecidersContract extends StoreUnderTest {
           }
 
           @Override
+          public String stateAfterDeletion(long firstVersion) {
+            return initialState();
+          }
+
+          @Override
           public StatePolicy<String> statePolicy() {
             return StatePolicy.immutable();
           }

@@ -62,6 +62,7 @@ abstract class EventStoreContract
         UpcastingContract,
         LifecycleContract,
         DecidersContract,
+        TruncatedFoldsContract,
         CommandIdsContract {
   private final TestClock clock = TestClock.at(NOW);
   private String streamId = "";
@@ -144,7 +145,7 @@ abstract class EventStoreContract
     calls.put(() -> store.streamExists(streamId(), null), "consistency");
     calls.put(() -> store.getStreamInfo(null), "streamId");
     calls.put(() -> store.getStreamInfo(streamId(), null), "consistency");
-    StreamInfo info = new StreamInfo(streamId(), 1, 1, false, StreamMetadata.none());
+    StreamInfo info = new StreamInfo(streamId(), 1, 1, false, StreamMetadata.none(), 0);
     calls.put(() -> store.saveSnapshot(null), "snapshot");
     calls.put(() -> store.readSnapshot(null, "total", 1), "stream");
     calls.put(() -> store.readSnapshot(info, null, 1), "name");

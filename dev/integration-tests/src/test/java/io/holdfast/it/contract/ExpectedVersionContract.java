@@ -60,7 +60,7 @@ interface ExpectedVersionContract extends StoreUnderTest {
     assertThat(tryAppend(ExpectedVersion.exactly(4).withFirstVersion(3), "e"))
         .isInstanceOf(AppendOutcome.Appended.class);
     assertThat(read().stream())
-        .isEqualTo(new StreamInfo(streamId(), 5, 3, false, StreamMetadata.none()));
+        .isEqualTo(new StreamInfo(streamId(), 5, 3, false, StreamMetadata.none(), 2));
   }
 
   @Test

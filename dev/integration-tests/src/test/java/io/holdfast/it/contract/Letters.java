@@ -16,6 +16,11 @@ final class Letters implements StreamDecider<String, String, String> {
   }
 
   @Override
+  public String stateAfterDeletion(long firstVersion) {
+    return initialState();
+  }
+
+  @Override
   public StatePolicy<String> statePolicy() {
     return StatePolicy.immutable();
   }

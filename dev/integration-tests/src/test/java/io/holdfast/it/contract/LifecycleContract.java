@@ -28,7 +28,7 @@ interface LifecycleContract extends StoreUnderTest {
   default void truncatesAStream() {
     fill(9);
     StreamInfo info = get(store().truncateStream(streamId(), 4));
-    assertThat(info).isEqualTo(new StreamInfo(streamId(), 9, 4, false, StreamMetadata.none()));
+    assertThat(info).isEqualTo(new StreamInfo(streamId(), 9, 4, false, StreamMetadata.none(), 3));
     assertThat(versions()).containsExactly(4L, 5L, 6L, 7L, 8L, 9L);
     assertThat(get(store().truncateStream(streamId(), 2)).firstVersion()).isEqualTo(4);
     forget(streamId());
@@ -107,7 +107,7 @@ interface LifecycleContract extends StoreUnderTest {
     get(store().closeStream(streamId(), ExpectedVersion.any()));
     get(store().deleteStream(streamId(), ExpectedVersion.any()));
     assertThat(get(store().getStreamInfo(streamId())))
-        .isEqualTo(new StreamInfo(streamId(), 2, 3, true, StreamMetadata.none()));
+        .isEqualTo(new StreamInfo(streamId(), 2, 3, true, StreamMetadata.none(), 0));
     failure(
         store().append(AppendEventInput.of(streamId(), "Told", "deleted")),
         StreamClosedException.class);

@@ -214,10 +214,15 @@ class DecidersInMemoryTest {
           private boolean isFirst = true;
 
           @Override
+          public Long stateAfterDeletion(long firstVersion) {
+            return initialState();
+          }
+
+          @Override
           public List<Event> decide(Post command, Long balance) {
             if (isFirst) {
               isFirst = false;
-              post(ONE, 40);
+              get(store.append(AppendEventInput.of(ONE, new Deposited(40))));
             }
             return List.of(new Deposited(balance));
           }

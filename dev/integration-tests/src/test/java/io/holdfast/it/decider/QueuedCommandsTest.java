@@ -56,6 +56,11 @@ class QueuedCommandsTest {
             }
 
             @Override
+            public Integer stateAfterDeletion(long firstVersion) {
+              return initialState();
+            }
+
+            @Override
             public StatePolicy<Integer> statePolicy() {
               return StatePolicy.immutable();
             }

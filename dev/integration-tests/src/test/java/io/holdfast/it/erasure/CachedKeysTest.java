@@ -254,7 +254,7 @@ class CachedKeysTest {
             .withSnapshots(StateSnapshots.of("rooms", 1, String.class).withInterval(4));
     get(service.load("1"));
     var stream = get(store.getStreamInfo("Concert|1"));
-    await().until(() -> get(store.readSnapshot(stream, "rooms", 1)).isPresent());
+    await().until(() -> get(store.readSnapshot(stream, "rooms.whole", 1)).isPresent());
 
     get(store.subjects().erase("ann"));
     decryptions.set(0);

@@ -14,6 +14,7 @@ import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.ErasedPayload;
+import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.NewEvent;
@@ -21,10 +22,13 @@ import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.eventstore.TypedEvents;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.eventstore.decider.CommandService;
+import io.holdfast.eventstore.decider.DecisionModel;
+import io.holdfast.eventstore.decider.ModelDecider;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StateSnapshots;
 import io.holdfast.eventstore.decider.StreamDecider;
@@ -46,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -78,7 +83,7 @@ abstract class ErasureContract {
   record Texts(String all) {}
 
   /** Each command is an event. */
-  private static final class Diary implements StreamDecider<Entry, Texts, Entry> {
+  private static class Diary implements StreamDecider<Entry, Texts, Entry> {
     @Override
     public Texts initialState() {
       return new Texts("");
@@ -97,6 +102,38 @@ abstract class ErasureContract {
     @Override
     public Texts evolve(Texts state, Entry event) {
       return new Texts(state.all() + (event instanceof Told told ? told.text() : "#"));
+    }
+  }
+
+  private static final class DiaryWithGaps extends Diary {
+    @Override
+    public Texts evolveErased(Texts state, String type) {
+      return state;
+    }
+  }
+
+  /** Counts the events of one class. */
+  private record Tally(DecisionModel<Integer> model)
+      implements ModelDecider<Entry, Integer, Entry> {
+    Tally(Class<? extends Entry> type) {
+      this(
+          DecisionModel.of(
+              EventQuery.types(type), Entry.class, 0, (n, _) -> n + 1, StatePolicy.immutable()));
+    }
+
+    @Override
+    public DecisionModel<Integer> model(Entry command) {
+      return model;
+    }
+
+    @Override
+    public List<Entry> decide(Entry command, Integer count) {
+      return List.of(command);
+    }
+
+    @Override
+    public Set<String> tags(Entry event) {
+      return Set.of();
     }
   }
 
@@ -321,20 +358,90 @@ abstract class ErasureContract {
     assertThat(get(store().tryAppend(input))).isInstanceOf(AppendOutcome.AlreadyAppended.class);
   }
 
+  private static void assertRefused(CompletionStage<?> fold, String remedy) {
+    assertThat(failure(fold, UnreadableEventException.class))
+        .hasMessageContainingAll("event 2 ", "Told", "erased", remedy);
+  }
+
   @Test
-  void leavesErasedEventsOutWhereEventsHaveAType() {
+  void foldsNoStateOverAnErasedEvent() {
+    String id = UUID.randomUUID().toString();
+    TypedStreams<Entry> diaries = store().streams("Diary", Entry.class);
+    var cached = CommandService.of(diaries, new Diary());
+    get(cached.handle(id, new Counted(1)));
+    get(cached.handle(id, new Told(ann, "a")));
+    get(cached.handleOnce(id, "last", new Counted(2)));
+    erase(ann);
+
+    for (var service : List.of(cached, CommandService.of(diaries, new Diary()))) {
+      assertRefused(service.tryHandle(id, new Counted(3)), "evolveErased");
+      assertRefused(service.load(id), "evolveErased");
+      assertRefused(service.loadAt(id, 2), "evolveErased");
+      assertRefused(
+          service
+              .command(id + "b", new Counted(3))
+              .and(service.command(id, new Counted(3)))
+              .commit(),
+          "evolveErased");
+      assertThat(get(service.loadAt(id, 1)).state()).isEqualTo(new Texts("#"));
+      var retry = get(service.handleOnce(id, "last", new Counted(2)));
+      assertThat(retry.version()).isEqualTo(3);
+      assertThatExceptionOfType(UnreadableEventException.class).isThrownBy(retry::state);
+    }
+    assertThat(get(store().getStreamVersion(diaries.streamId(id)))).isEqualTo(3);
+  }
+
+  @Test
+  void refusesOnlyTheModelsThatSelectAnErasedEvent() {
+    String stream = newStream();
+    append(stream, new Counted(1), new Told(ann, "a"));
+    erase(ann);
+
+    Tally told = new Tally(Told.class);
+    assertRefused(
+        CommandService.of(store(), told).handle(stream, new Counted(2)), "DecisionModel.of");
+    var counted = CommandService.of(store(), new Tally(Counted.class));
+    assertThat(get(counted.handle(stream, new Counted(2))).state()).isEqualTo(2);
+    var byHand = told.model().after(get(store().readStream(stream)).events().get(1));
+    assertThatExceptionOfType(UnreadableEventException.class).isThrownBy(byHand::state);
+  }
+
+  @Test
+  void aTypedReadLeavesNoErasedEventOut() {
+    TypedStreams<Entry> diaries = store().streams("Diary", Entry.class);
+    get(diaries.append(ann, new Counted(1), new Told(ann, "a")));
+    erase(ann);
+
+    assertRefused(diaries.read(ann), "readWithoutErased");
+  }
+
+  @Test
+  void takesNoSnapshotFromWhichAnEarlierBuildHasLeftAnErasedEventOut() {
+    String stream = newStream();
+    append(stream, new Counted(1), new Told(ann, "a"));
+    erase(ann);
+    get(store().saveSnapshot(new StreamSnapshot<>(stream, "texts", 1, 1, 2, new Texts("#"))));
+
+    var service =
+        CommandService.of(store(), new Diary(), Entry.class)
+            .withSnapshots(StateSnapshots.of("texts", 1, Texts.class).withInterval(2));
+    assertRefused(service.load(stream), "evolveErased");
+  }
+
+  @Test
+  void leavesErasedEventsOutOnRequest() {
     String id = UUID.randomUUID().toString();
     TypedStreams<Entry> diaries = store().streams("Diary", Entry.class);
     get(diaries.append(id, new Told(ann, "a"), new Told(bob, "b"), new Counted(1)));
     erase(ann);
 
-    TypedEvents<Entry> read = get(diaries.read(id));
+    TypedEvents<Entry> read = get(diaries.readWithoutErased(id));
     assertThat(read.payloads()).containsExactly(new Told(bob, "b"), new Counted(1));
     assertThat(read.version()).isEqualTo(3);
     StreamDomainEvent<?> erased = get(store().readStream(diaries.streamId(id))).events().get(0);
     assertThatExceptionOfType(UnreadableEventException.class)
         .isThrownBy(() -> diaries.typed(erased));
-    CommandService<Entry, Texts, Entry> service = CommandService.of(diaries, new Diary());
+    CommandService<Entry, Texts, Entry> service = CommandService.of(diaries, new DiaryWithGaps());
     assertThat(get(service.handle(id, new Counted(2))).state()).isEqualTo(new Texts("b##"));
   }
 
@@ -349,8 +456,8 @@ abstract class ErasureContract {
             .withSnapshots(snapshots)
             .handle(id, new Told(ann, "b")));
     StreamInfo stream = get(store().getStreamInfo(diaries.streamId(id)));
-    await().until(() -> get(store().readSnapshot(stream, "texts", 1)).isPresent());
-    assertThat(get(store().readSnapshot(stream, "texts", 1)))
+    await().until(() -> get(store().readSnapshot(stream, "texts.whole", 1)).isPresent());
+    assertThat(get(store().readSnapshot(stream, "texts.whole", 1)))
         .hasValueSatisfying(snapshot -> {
           assertThat(snapshot.state()).isEqualTo(new Texts("#ab"));
           assertThat(snapshot.subject()).isEqualTo(ann);
@@ -358,11 +465,11 @@ abstract class ErasureContract {
 
     erase(ann);
     for (EventStore one : stores()) {
-      assertThat(get(one.readSnapshot(stream, "texts", 1))).isEmpty();
+      assertThat(get(one.readSnapshot(stream, "texts.whole", 1))).isEmpty();
     }
     for (EventStore one : stores()) {
       assertThat(
-              get(CommandService.of(one.streams("Diary", Entry.class), new Diary())
+              get(CommandService.of(one.streams("Diary", Entry.class), new DiaryWithGaps())
                       .withSnapshots(snapshots)
                       .load(id))
                   .state())

@@ -20,6 +20,7 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamSnapshot;
+import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.CommandResult;
 import io.holdfast.eventstore.decider.CommandService;
@@ -50,6 +51,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -162,6 +164,55 @@ class RedactionTest {
         .allMatch(part -> part.isRedacted() && part.payload().equals(redacted));
   }
 
+  @Test
+  void aModelMissesNoErasedEventOfAFormerType() {
+    get(withoutForms.appendBatch(batch(placed)));
+    EventStore later =
+        encrypting(
+                JsonEventSerializer.lossless()
+                    .register("Booked", Placed.class)
+                    .upcaster(
+                        "Placed",
+                        1,
+                        Set.of("Booked"),
+                        event -> List.of(new JsonEvent("Booked", 1, event.payload())))
+                    .build())
+            .start();
+    get(later.subjects().erase(guest));
+    var service =
+        CommandService.of(
+            later,
+            new Deciding(
+                _ ->
+                    DecisionModel.of(
+                        EventQuery.types(Placed.class),
+                        BookingEvent.class,
+                        "",
+                        new Bookings()::evolve,
+                        StatePolicy.immutable()),
+                List.of()));
+
+    failure(service.handle(stream, ""), UnreadableEventException.class);
+  }
+
+  private record Deciding(Function<String, DecisionModel<String>> models, List<BookingEvent> events)
+      implements ModelDecider<String, String, BookingEvent> {
+    @Override
+    public DecisionModel<String> model(String command) {
+      return models.apply(command);
+    }
+
+    @Override
+    public List<BookingEvent> decide(String command, String state) {
+      return events;
+    }
+
+    @Override
+    public Set<String> tags(BookingEvent event) {
+      return Set.of();
+    }
+  }
+
   /** A decider or a process makes such a payload from its redacted state. */
   @Test
   void takesAPayloadOfAnErasedSubjectOnlyIfItIsRedactedAlready() {
@@ -209,7 +260,7 @@ class RedactionTest {
   }
 
   private Optional<StreamSnapshot<?>> snapshot() {
-    return get(store.readSnapshot(get(store.getStreamInfo(stream)), SNAPSHOTS.name(), 1));
+    return get(store.readSnapshot(get(store.getStreamInfo(stream)), "booking.whole", 1));
   }
 
   @Test
@@ -241,9 +292,7 @@ class RedactionTest {
         };
 
     assertThat(payloads(store)).containsExactly(new ErasedPayload(guest));
-    assertThat(
-            get(CommandService.of(store, new Bookings(), BookingEvent.class).load(stream)).state())
-        .isEmpty();
+    failure(withSnapshots(new Bookings()).load(stream), UnreadableEventException.class);
     assertThat(get(withSnapshots(byType).handle(stream, new Paid(1))).state())
         .isEqualTo("PlacedPaid");
   }
@@ -267,7 +316,7 @@ class RedactionTest {
 
     for (int node = 0; node < 2; node++) {
       var service = withSnapshots(strict);
-      assertThat(get(service.load(stream)).state()).isEqualTo("Paid");
+      failure(service.load(stream), CommandRefusedException.class);
       assertThat(get(service.tryHandle(stream, new Paid(2))))
           .isInstanceOf(CommandResult.Refused.class);
       assertThat(get(service.handleOnce(stream, "pay", new Paid(1))).events()).hasSize(1);
@@ -285,28 +334,16 @@ class RedactionTest {
     var service =
         CommandService.of(
             store,
-            new ModelDecider<String, String, BookingEvent>() {
-              @Override
-              public DecisionModel<String> model(String tag) {
-                return DecisionModel.of(
-                    EventQuery.tags(tag),
-                    BookingEvent.class,
-                    "",
-                    new Bookings()::evolve,
-                    StatePolicy.immutable(),
-                    RedactionTest::refuse);
-              }
-
-              @Override
-              public List<BookingEvent> decide(String tag, String state) {
-                return List.of(new Paid(1));
-              }
-
-              @Override
-              public Set<String> tags(BookingEvent event) {
-                return Set.of();
-              }
-            });
+            new Deciding(
+                tag ->
+                    DecisionModel.of(
+                        EventQuery.tags(tag),
+                        BookingEvent.class,
+                        "",
+                        new Bookings()::evolve,
+                        StatePolicy.immutable(),
+                        RedactionTest::refuse),
+                List.of(new Paid(1))));
 
     failure(service.handle(stream, "room"), CommandRefusedException.class);
     assertThat(get(service.handle(stream, "other room")).events()).hasSize(1);

@@ -16,6 +16,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.eventstore.decider.CommandService;
@@ -322,7 +323,7 @@ class DamagedEventsTest {
     }
   }
 
-  private static final class Counter implements StreamDecider<String, Integer, Object> {
+  private static class Counter implements StreamDecider<String, Integer, Object> {
     @Override
     public Integer initialState() {
       return 0;
@@ -342,6 +343,39 @@ class DamagedEventsTest {
     public Integer evolve(Integer count, Object event) {
       return count + 1;
     }
+  }
+
+  /** The steps of docs/operations/recovery.md. */
+  @Test
+  void aDeciderGoesOnAfterATruncationAndAnEventThatRestatesItsState() {
+    EventStore store = cluster.store(0);
+    for (int i = 1; i <= 3; i++) {
+      Stages.get(store.append(AppendEventInput.of(id, "Counted", "" + i)));
+    }
+    damage("", 2);
+    var counter = CommandService.of(store, new Counter(), Object.class);
+    damageOf(counter.load(id));
+
+    Stages.get(store.truncateStream(id, 3));
+    assertThat(failure(counter.load(id), RejectedException.class))
+        .hasMessageContaining("stateAfterDeletion");
+
+    Stages.get(store.append(AppendEventInput.of(id, new Total(3))));
+    Counter restated =
+        new Counter() {
+          @Override
+          public Integer stateAfterDeletion(long firstVersion) {
+            return initialState();
+          }
+
+          @Override
+          public Integer evolve(Integer count, Object event) {
+            return event instanceof Total total ? total.amount() : count + 1;
+          }
+        };
+    var recovered = CommandService.of(store, restated, Object.class);
+    Stages.get(store.append(AppendEventInput.of(id, "Counted", "4")));
+    assertThat(Stages.get(recovered.handle(id, "count")).state()).isEqualTo(4);
   }
 
   @Test

@@ -179,6 +179,7 @@ class IndexedReadsTest {
     gate.releaseAnswers();
     assertThat(versions(get(overtaken).events())).containsExactly(307L, 407L, 507L);
     assertThat(get(overtaken).stream().firstVersion()).isEqualTo(250);
+    assertThat(get(overtaken).stream().truncatedTo()).isEqualTo(249);
 
     CASSANDRA
         .session()

@@ -200,7 +200,7 @@ class ReadingGuideTest {
         .containsExactly(4L, 5L);
     assertThat(versions(get(store.readStream("Meter|17", all.fromVersion(9))))).isEmpty();
     ReadStreamResult none = get(store.readStream("Meter|none"));
-    StreamInfo isNew = new StreamInfo("Meter|none", 0, 1, false, StreamMetadata.none());
+    StreamInfo isNew = new StreamInfo("Meter|none", 0, 1, false, StreamMetadata.none(), 0);
     assertThat(none).isEqualTo(new ReadStreamResult(List.of(), none.continueFrom(), isNew, 0));
     failure(store.readStream("Meter|17", all.fromVersion(0)), RejectedException.class);
   }

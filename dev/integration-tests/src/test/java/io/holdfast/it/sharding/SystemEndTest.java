@@ -138,7 +138,7 @@ class SystemEndTest {
         "readSnapshot",
         () ->
             store.readSnapshot(
-                new StreamInfo(stream(), 1, 1, false, StreamMetadata.none()), "last", 1));
+                new StreamInfo(stream(), 1, 1, false, StreamMetadata.none(), 0), "last", 1));
     calls.put("truncateStream", () -> store.truncateStream("cut-" + stream(), 1));
     calls.put(
         "deleteStream", () -> store.deleteStream("deleted-" + stream(), ExpectedVersion.any()));

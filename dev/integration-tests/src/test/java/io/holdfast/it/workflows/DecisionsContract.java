@@ -218,7 +218,9 @@ abstract class DecisionsContract extends DeadlineOrderContract {
     StreamInfo info = get(store.getStreamInfo(stream));
     Function<String, Long> savedAt =
         part -> get(store.readSnapshot(info, part, 1)).map(StreamSnapshot::version).orElse(0L);
-    await().until(() -> savedAt.apply("total.open") >= Math.max(2_000, savedAt.apply("total")));
+    await()
+        .until(() ->
+            savedAt.apply("total.whole.open") >= Math.max(2_000, savedAt.apply("total.whole")));
 
     AtomicLong lowestRead = new AtomicLong(Long.MAX_VALUE);
     EventStore view =

@@ -379,6 +379,36 @@ abstract class WorkflowsContract extends OutageContract {
     assertThat(workflows.deadlines(name).failing()).isZero();
   }
 
+  /** Counts the whispers that it records, and reports their number after a knock. */
+  private ProcessManager<Total, Whisper> whispering() {
+    return ProcessManager.named(
+            name, new Total(0), Whisper.class, (total, _) -> new Total(total.n() + 1))
+        .sends(Visit.class)
+        .on(name, Rang.class, (step, rang) -> step.record(new Whisper(name + rang.who(), "")))
+        .on(name, Knocked.class, (step, _) -> step.send(name, new Visit("" + step.state().n())));
+  }
+
+  @Test
+  void noProcessReactsOnAStateThatLacksAnErasedEvent() {
+    Workflows workflows = run(whispering());
+    List.of("a", "b").forEach(who -> ring("1", who));
+    idle(workflows);
+    get(store.subjects().erase(name + "a"));
+    get(store.streams(name, Signal.class).append("1", new Knocked("")));
+
+    assertThat(visitorsAfter(workflows, Duration.ofHours(1))).isEmpty();
+    assertThat(get(workflows.subscription(name).parked()))
+        .singleElement()
+        .satisfies(parked -> assertThat(parked.error()).contains("Whisper", "evolvingErased"));
+    assertThat(get(workflows.process(name, "1")).orElseThrow().state()).isNull();
+    get(workflows.stop());
+
+    Workflows accepting = run(whispering().evolvingErased((total, _) -> new Total(total.n() + 10)));
+    get(accepting.subscription(name).started());
+    get(accepting.subscription(name).replayParked());
+    assertThat(visitorsAfter(accepting, Duration.ZERO)).containsExactly("11");
+  }
+
   @Test
   void badInputIsParkedWithItsRemedyAndStoresNothing() {
     Map<String, UnaryOperator<Step<Void, Void>>> bad =

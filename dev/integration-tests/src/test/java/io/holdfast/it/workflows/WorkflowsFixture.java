@@ -175,7 +175,8 @@ abstract class WorkflowsFixture {
   }
 
   List<Object> stored(String processId) {
-    return get(store.streams(name + ".process", Object.class).read(processId)).payloads();
+    return get(store.streams(name + ".process", Object.class).readWithoutErased(processId))
+        .payloads();
   }
 
   /** Stands between a caller and the methods of the store that return stages. */

@@ -142,6 +142,11 @@ class WrappedCommandsTest {
     public Count evolve(Count state, Told event) {
       return new Count(state.events() + 1);
     }
+
+    @Override
+    public Count evolveErased(Count state, String type) {
+      return state;
+    }
   }
 
   @BeforeAll
@@ -328,7 +333,8 @@ class WrappedCommandsTest {
 
   private Optional<StreamSnapshot<?>> tenantsSnapshot() {
     var info = get(encrypting.getStreamInfo(TenantStore.PREFIX + stream));
-    return get(encrypting.readSnapshot(info, "count", 1));
+    return get(encrypting.readSnapshot(info, "count.whole", 1))
+        .or(() -> get(encrypting.readSnapshot(info, "count", 1)));
   }
 
   private StreamSnapshot<?> awaitSnapshot(long version) {

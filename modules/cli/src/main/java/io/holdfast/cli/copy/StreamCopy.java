@@ -15,6 +15,7 @@ import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.SettledStream;
+import io.holdfast.internal.fence.Writer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -140,6 +141,7 @@ final class StreamCopy {
   private static boolean isUpToDate(SettledStream original, SettledStream copy) {
     return copy.sequenceNr() == original.sequenceNr()
         && copy.deletedTo() == original.deletedTo()
+        && copy.truncation().equals(original.truncation())
         && Objects.equals(copy.properties(), properties(original, copy.properties()));
   }
 
@@ -192,9 +194,14 @@ final class StreamCopy {
       String id, SettledStream original, RecoveredStream owned) {
     String properties = properties(original, owned.properties());
     if (owned.deletedTo() < original.deletedTo()
+        || !owned.truncation().equals(original.truncation())
         || !Objects.equals(owned.properties(), properties)) {
-      Answers.get(
-          target.writer().change(id, original.deletedTo(), Optional.ofNullable(properties)));
+      var change =
+          new Writer.Change(
+              original.deletedTo(),
+              Optional.ofNullable(properties),
+              Optional.of(original.truncation()));
+      Answers.get(target.writer().change(id, _ -> completedFuture(change)));
     }
   }
 

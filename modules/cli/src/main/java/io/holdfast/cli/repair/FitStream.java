@@ -77,7 +77,8 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
     StreamOwnership before = found.orElseGet(() -> StreamOwnership.createdBy(owner));
     StreamOwnership fitting =
         new StreamOwnership(
-            owner.writer(), owner.epoch(), end.head(), deletedTo, before.properties());
+                owner.writer(), owner.epoch(), end.head(), deletedTo, before.properties())
+            .with(before.truncation().extended(before.deletedTo(), deletedTo));
     if (!node.change(() -> node.storage().takeOwnership(persistenceId(), fitting, before))) {
       return Optional.of("the stream was used meanwhile");
     }

@@ -163,11 +163,12 @@ record GiveUpEvents(
   private void removeTornRows(WritingNode node, String id, long lostTo) {
     StreamOwnership ended =
         new StreamOwnership(
-            found.owner(),
-            found.epoch() + EPOCH_STEP,
-            /* head= */ end,
-            found.deletedTo(),
-            found.properties());
+                found.owner(),
+                found.epoch() + EPOCH_STEP,
+                /* head= */ end,
+                found.deletedTo(),
+                found.properties())
+            .with(found.truncation());
     node.change(() -> node.storage().takeOwnership(id, ended, found));
     // Cassandra also acknowledges a write that has no effect. ReadBack throws in that case.
     ReadBack.takenOver(node.reads(), findings, found);

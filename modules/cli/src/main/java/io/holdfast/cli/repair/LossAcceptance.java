@@ -210,6 +210,7 @@ final class LossAcceptance {
                 end,
                 deletedTo,
                 row.properties())
+            .with(row.truncation().extended(row.deletedTo(), deletedTo))
             .withCheckBy(row.checkedBy());
     if (!node.change(() -> storage.takeOwnership(id, ended, row))) {
       throw new IllegalArgumentException(

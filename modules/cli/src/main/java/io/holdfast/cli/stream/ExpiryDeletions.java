@@ -10,6 +10,7 @@ import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.internal.entity.Cuts;
 import io.holdfast.internal.entity.StreamProperties;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.SettledStream;
@@ -82,8 +83,18 @@ record ExpiryDeletions(List<Deletion> planned, int perSecond, Consumer<String> t
   }
 
   private static CompletionStage<Writer.Change> decide(Deletion due, RecoveredStream stream) {
-    boolean isDue = isAsFound(due, stream.highestSequenceNr(), stream.properties());
-    return completedFuture(new Writer.Change(isDue ? due.toVersion() : 0, Optional.empty()));
+    if (!isAsFound(due, stream.highestSequenceNr(), stream.properties())) {
+      return completedFuture(new Writer.Change(/* deleteTo= */ 0, Optional.empty()));
+    }
+    Cuts cuts =
+        new Cuts(
+            StreamProperties.of(stream.properties())
+                .info(stream.highestSequenceNr(), stream.deletedTo(), stream.truncation()),
+            stream.truncation());
+    long to = due.toVersion();
+    return completedFuture(
+        new Writer.Change(
+            to, Optional.empty(), Optional.of(due.isIdle() ? cuts.deleted(to) : cuts.expired(to))));
   }
 
   private static boolean isAsFound(Deletion due, long version, @Nullable String properties) {

@@ -20,13 +20,16 @@ import io.holdfast.internal.entity.StreamProperties;
 import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.Batch;
+import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.SettledStream;
+import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.serialization.SubjectPayloads;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -203,6 +206,11 @@ record StreamImport(String id, List<Line> lines, long after, SettledStream found
         .forEachPage(id, from, to, page -> page.forEach(action));
   }
 
+  private Writer.Change truncation(RecoveredStream stream) {
+    return new Writer.Change(
+        /* deleteTo= */ 0, Optional.empty(), Optional.of(stream.truncation().withTo(after)));
+  }
+
   /** Stores the missing events, and reads all back. */
   void run(WritingNode target) {
     // A killed run may have stored its last batch without logging it. The takeover logs it.
@@ -212,6 +220,9 @@ record StreamImport(String id, List<Line> lines, long after, SettledStream found
     if (Answers.get(target.writer().recover(id)).highestSequenceNr() != found.sequenceNr()) {
       throw changedMeanwhile();
     } else if (skipsVersions()) {
+      // A file does not tell whether a state needs the missing events. This goes first, because a
+      // second run does not skip again.
+      Answers.get(target.writer().change(id, stream -> completedFuture(truncation(stream))));
       Answers.get(target.writer().skipTo(id, after));
     }
     if (missing() > 0) {

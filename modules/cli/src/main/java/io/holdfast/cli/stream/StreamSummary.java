@@ -64,12 +64,7 @@ record StreamSummary(
     // the properties. KeptDeletions raises both numbers to the end of such a deletion.
     long version = KeptDeletions.usedTo(settled.sequenceNr(), settled.properties());
     long deletedTo = KeptDeletions.deletedTo(settled.deletedTo(), settled.properties());
-    return new StreamReply.Info(
-        version,
-        deletedTo,
-        properties.closed(),
-        properties.metadata(),
-        properties.metadataRevision());
+    return properties.info(version, deletedTo, settled.truncation());
   }
 
   static StreamSummary read(LocalNode node, String streamId, StreamOwnership row) {

@@ -245,8 +245,9 @@ class KeptKeyspacesTest {
   @ParameterizedTest
   @MethodSource("keptWithIncidents")
   void aResetBeforeTheUpgradeRepeatsNoDecision(String file) throws Exception {
-    assertDone(
-        load(file).run("subscriptions", "reset", "Transferring.process", "--to=beginning", "-y"));
+    Tool tool = load(file);
+    assertDone(tool.run("schema", "migrate", "--yes"));
+    assertDone(tool.run("subscriptions", "reset", "Transferring.process", "--to=beginning", "-y"));
     try (Application node = start(CASSANDRA.config(), versionOf(file))) {
       new KeptTransfers(node).assertProcessesGoOnAfterAReset(file);
     }
@@ -264,6 +265,11 @@ class KeptKeyspacesTest {
       assertWholeAndGoOn(node, version, earlierNodes);
       assertThat(node.append("Truncated|1", 1)).isEqualTo(4);
       assertThat(node.append("Limited|1", 1)).isEqualTo(4);
+      for (String cut : List.of("Truncated|1", "Limited|1", "Deleted|1")) {
+        assertThat(get(node.store().readStream(cut)).stream().truncatedTo())
+            .as("deciders fold %s as before", cut)
+            .isZero();
+      }
     }
     assertDone(tool.run("verify"));
   }

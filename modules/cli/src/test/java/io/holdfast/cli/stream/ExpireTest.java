@@ -124,6 +124,9 @@ class ExpireTest {
     Result done = tool.confirmingAfter(meanwhile, expire(carts));
     assertThat(done.err()).contains("12 events of 4 streams in keyspace '" + tool.keyspace());
     assertThat(done.out()).as(done.err()).contains("Deleted 6 events", "2 changed meanwhile");
+    assertThat(List.of("Log|1", "Cart|1"))
+        .map(id -> await(store.getStreamInfo(id)).truncatedTo())
+        .containsExactly(3L, 0L);
     assertThat(
             List.of(
                 "Log|1",

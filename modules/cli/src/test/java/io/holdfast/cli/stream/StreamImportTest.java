@@ -381,6 +381,7 @@ class StreamImportTest {
 
     assertThat(node.append("Order|2", 1)).isEqualTo(7);
     assertThat(node.append("Order|3", 1)).isEqualTo(6);
+    assertThat(get(node.store().getStreamInfo("Order|3")).truncatedTo()).isEqualTo(3);
   }
 
   @Test

@@ -66,7 +66,7 @@ public record Inspection(String storedName, Engine engine, TimingWheel wheel) {
             engine.refusals.of(id, stream),
             (messages, refusals) ->
                 new ProcessInfo(
-                    state.stray().isEmpty() ? state.own() : null,
+                    engine.processes.ownOf(state).orElse(null),
                     state.phase() == ProcessState.Phase.ENDED,
                     messages.stream().filter(message -> message.due().isEmpty()).toList(),
                     messages.stream()

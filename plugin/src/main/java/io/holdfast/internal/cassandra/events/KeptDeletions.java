@@ -75,7 +75,13 @@ public final class KeptDeletions {
     long to = deletedTo(stream.deletedTo(), stream.properties());
     long highest = Math.max(to, stream.highestSequenceNr());
     return new RecoveredStream(
-        highest, to, stream.properties(), stream.epoch(), stream.sizes(), stream.lastAuthor());
+        highest,
+        to,
+        stream.properties(),
+        stream.truncation(),
+        stream.epoch(),
+        stream.sizes(),
+        stream.lastAuthor());
   }
 
   /**

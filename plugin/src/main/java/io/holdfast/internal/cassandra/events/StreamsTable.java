@@ -18,6 +18,7 @@ import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.cassandra.table.TokenRange;
+import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.RowUpdate;
 import io.holdfast.internal.fence.StreamOwnership;
@@ -62,7 +63,9 @@ public final class StreamsTable {
             births set<frozen<tuple<timeuuid, bigint>>>,
             checked_by uuid,
             bids set<frozen<tuple<timeuuid, bigint, bigint, bigint>>>,
-            contested set<bigint>)
+            contested set<bigint>,
+            truncated_to bigint,
+            limits_revision bigint)
           WITH read_repair = 'BLOCKING'\
           """
               + TableDefinition.COMPACTION,
@@ -70,10 +73,13 @@ public final class StreamsTable {
           "births set<frozen<tuple<timeuuid, bigint>>>",
           "checked_by uuid",
           "bids set<frozen<tuple<timeuuid, bigint, bigint, bigint>>>",
-          "contested set<bigint>");
+          "contested set<bigint>",
+          "truncated_to bigint",
+          "limits_revision bigint");
 
   private static final String COLUMNS =
-      "persistence_id, owner, epoch, head, deleted_to, properties, births, checked_by, bids, contested";
+      "persistence_id, owner, epoch, head, deleted_to, properties, births, checked_by, bids,"
+          + " contested, truncated_to, limits_revision";
 
   private static final String ROWS = "SELECT " + COLUMNS + " FROM %s.streams";
   private static final TableStatement SELECT =
@@ -89,11 +95,13 @@ public final class StreamsTable {
   private static final int CHECKED_BY = Columns.indexOf("checked_by", COLUMNS);
   private static final int BIDS = Columns.indexOf("bids", COLUMNS);
   private static final int CONTESTED = Columns.indexOf("contested", COLUMNS);
+  private static final int TRUNCATED_TO = Columns.indexOf("truncated_to", COLUMNS);
+  private static final int LIMITS_REVISION = Columns.indexOf("limits_revision", COLUMNS);
 
   // A list of ids selects all columns, too. Otherwise its read repair could omit a row's owner.
   private static final String LIST_COLUMNS =
       "persistence_id, token(persistence_id), owner, epoch, head, deleted_to, properties, births,"
-          + " checked_by, bids, contested";
+          + " checked_by, bids, contested, truncated_to, limits_revision";
 
   private static final String LIST_ABOVE_TOKEN =
       "SELECT " + LIST_COLUMNS + " FROM %s.streams WHERE token(persistence_id) > ";
@@ -144,20 +152,27 @@ public final class StreamsTable {
 
   private static final String SET_OWNER =
       "UPDATE %s.streams SET owner = ?, epoch = ?, head = ?, deleted_to = ?, properties = ?,"
-          + " checked_by = ? WHERE persistence_id = ?";
+          + " checked_by = ?, truncated_to = ?, limits_revision = ? WHERE persistence_id = ?";
 
   /** The position of the new {@code checked_by} among the values of {@link #SET_OWNER}. */
   private static final int NEW_CHECK = 5;
+
+  /** The positions of the new {@code truncated_to} in {@link #SET_OWNER} and in a change. */
+  private static final int TRUNCATION_IN_TAKE = 6;
+
+  private static final int TRUNCATION_IN_CHANGE = 2;
 
   private static final TableStatement TAKE_FIRST =
       DEFINITION.statement(SET_OWNER + " IF owner = null");
   private static final TableStatement TAKE =
       DEFINITION.statement(
-          SET_OWNER + " IF epoch = ? AND deleted_to = ? AND properties = ? AND checked_by = ?");
+          SET_OWNER
+              + " IF epoch = ? AND deleted_to = ? AND properties = ? AND checked_by = ?"
+              + " AND truncated_to = ?");
   private static final TableStatement RECORD_CHANGE =
       DEFINITION.statement(
-          "UPDATE %s.streams SET deleted_to = ?, properties = ? WHERE persistence_id = ?"
-              + " IF epoch = ?");
+          "UPDATE %s.streams SET deleted_to = ?, properties = ?, truncated_to = ?,"
+              + " limits_revision = ? WHERE persistence_id = ? IF epoch = ?");
   private static final TableStatement RECORD_CHECK =
       DEFINITION.statement(
           "UPDATE %s.streams SET checked_by = ? WHERE persistence_id = ? IF epoch = ?");
@@ -202,6 +217,7 @@ public final class StreamsTable {
       long deletedTo = row.getLong(DELETED_TO);
       claimed =
           new StreamOwnership(owner, epoch, row.getLong(HEAD), deletedTo, row.getString(PROPERTIES))
+              .with(new Truncation(row.getLong(TRUNCATED_TO), row.getLong(LIMITS_REVISION)))
               .withCheckBy(row.getUuid(CHECKED_BY));
     } else if (bids.isEmpty()) { // A claim or a later bid makes the births outdated.
       bids = BidColumns.read(row, BIRTHS, BidColumns.BIRTHS);
@@ -261,6 +277,8 @@ public final class StreamsTable {
                     next.deletedTo(),
                     next.properties(),
                     next.checkedBy(),
+                    orNull(next.truncation().to()),
+                    orNull(next.truncation().limitsRevision()),
                     persistenceId)
             : statements
                 .get(TAKE)
@@ -271,22 +289,53 @@ public final class StreamsTable {
                     next.deletedTo(),
                     next.properties(),
                     next.checkedBy(),
+                    orNull(next.truncation().to()),
+                    orNull(next.truncation().limitsRevision()),
                     persistenceId,
                     previous.claimedEpoch(),
                     previous.deletedTo(),
                     previous.properties(),
-                    previous.checkedBy());
+                    previous.checkedBy(),
+                    orNull(previous.truncation().to()));
+    if (next.truncation().equals(previous.truncation())) {
+      take = withoutTruncation(take, TRUNCATION_IN_TAKE);
+    }
     return update(
         () -> "%s stream '%s'".formatted(isFirst ? "create" : "claim", persistenceId),
         next.checkedBy() == null ? take.unset(NEW_CHECK) : take);
   }
 
+  /** A 0 is stored as null, so that a condition finds it equal to a cell that was never written. */
+  private static @Nullable Long orNull(long value) {
+    return value == 0 ? null : (Long) value;
+  }
+
+  /** Leaves both columns as they are. Most rows would otherwise get two tombstones. */
+  private static BoundStatement withoutTruncation(BoundStatement write, int position) {
+    return write.unset(position).unset(position + 1);
+  }
+
   public CompletionStage<RowUpdate> recordChange(
-      String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch) {
+      String persistenceId,
+      long deletedTo,
+      @Nullable String properties,
+      long expectedEpoch,
+      Optional<Truncation> truncation) {
     Supplier<String> operation = () -> "record a change of stream '%s'".formatted(persistenceId);
+    Truncation next = truncation.orElse(Truncation.NONE);
+    BoundStatement change =
+        statements
+            .get(RECORD_CHANGE)
+            .bind(
+                deletedTo,
+                properties,
+                orNull(next.to()),
+                orNull(next.limitsRevision()),
+                persistenceId,
+                expectedEpoch);
     return update(
         operation,
-        statements.get(RECORD_CHANGE).bind(deletedTo, properties, persistenceId, expectedEpoch));
+        truncation.isPresent() ? change : withoutTruncation(change, TRUNCATION_IN_CHANGE));
   }
 
   /** Records that a transaction relies on the stream's version, without appending to it. */

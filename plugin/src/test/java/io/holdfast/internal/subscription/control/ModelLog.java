@@ -381,7 +381,7 @@ final class ModelLog {
             ? List.of(decoded(machine, event, 0, isNewBuild))
             : List.of(),
         OptionalLong.empty(),
-        new StreamInfo(stream, stream(stream).size(), 1, false, StreamMetadata.none()),
+        new StreamInfo(stream, stream(stream).size(), 1, false, StreamMetadata.none(), 0),
         event.version);
   }
 }

@@ -8,6 +8,7 @@ import io.holdfast.workflows.ProcessManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /** A {@link ProcessManager}, with the options and rules that its public methods do not show. */
 public interface Definition<S, E> {
@@ -40,6 +41,8 @@ public interface Definition<S, E> {
   boolean usesEntityIds(String entityType);
 
   Class<E> eventType();
+
+  Optional<BiFunction<S, String, S>> evolveErased();
 
   List<Class<?>> commandTypes();
 

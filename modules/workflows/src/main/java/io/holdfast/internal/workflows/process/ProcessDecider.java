@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StreamDecider;
+import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.internal.workflows.process.ProcessState.Phase;
 import io.holdfast.workflows.Input;
 import io.holdfast.workflows.Message;
@@ -254,10 +255,13 @@ public final class ProcessDecider<S, E>
   }
 
   @Override
-  public ProcessState<S> evolve(ProcessState<S> state, Object event) {
+  public ProcessState<S> evolve(ProcessState<S> before, Object event) {
     if (event instanceof WorkflowEvent known) {
-      return state.after(known);
-    } else if (state.stray().isEmpty() && definition.eventType().isInstance(event)) {
+      // An envelope shows that an erased event before it is a message.
+      return (StoredMessage.idIn(known).isPresent() ? before : settled(before)).after(known);
+    }
+    ProcessState<S> state = settled(before);
+    if (state.stray().isEmpty() && definition.eventType().isInstance(event)) {
       S own = definition.manager().evolve(state.own(), definition.eventType().cast(event));
       return state.afterPayload(own, Optional.empty());
     }
@@ -268,16 +272,33 @@ public final class ProcessDecider<S, E>
 
   @Override
   public ProcessState<S> evolveErased(ProcessState<S> state, String type) {
-    return state.afterPayload(state.own(), Optional.empty());
+    return settled(state).afterErased(type);
+  }
+
+  private ProcessState<S> settled(ProcessState<S> state) {
+    return state.settled(definition.evolveErased());
+  }
+
+  /** The state of the application's functions; empty if it would lack an event. */
+  Optional<Object> knownOwn(ProcessState<S> folded) {
+    ProcessState<S> state = settled(folded);
+    return Optional.ofNullable(state.stray().isEmpty() ? state.own() : null);
   }
 
   /** Only a reaction needs the state. Stored commands are sent even if it cannot be folded. */
-  private S ownOf(ProcessState<S> state) {
-    if (state.stray().isPresent()) {
-      throw new IllegalStateException(
-          "process '%s' has stored a %s, which is neither one of its events nor a declared message; keep each stored class registered and declared, or drop it with an upcaster"
-              .formatted(definition.name(), state.stray().get().type().getName()));
+  private S ownOf(ProcessState<S> folded) {
+    ProcessState<S> state = settled(folded);
+    if (state.stray().isEmpty()) {
+      return state.own();
     }
-    return state.own();
+    ProcessState.Stray stray = state.stray().get();
+    if (stray.isErased()) {
+      throw new ParkEventException(
+          "process '%s' has recorded an event '%s' that was erased and has no redacted form, so its state is unknown; to do without it, call ProcessManager.evolvingErased"
+              .formatted(definition.name(), stray.type()));
+    }
+    throw new IllegalStateException(
+        "process '%s' has stored a %s, which is neither one of its events nor a declared message; keep each stored class registered and declared, or drop it with an upcaster"
+            .formatted(definition.name(), stray.type()));
   }
 }

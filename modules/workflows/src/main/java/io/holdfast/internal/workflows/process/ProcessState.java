@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scala.collection.immutable.HashMap;
@@ -23,8 +24,8 @@ import scala.jdk.javaapi.CollectionConverters;
  * @param timed the same for deadlines and timed commands
  * @param length the number of folded events
  * @param refusedAt the length after the last refusal
- * @param stray the first event of a class that the manager does not declare. It is forgotten if an
- *     envelope follows, because it is then a message of another build
+ * @param stray the first event that is erased, or of a class that the manager does not declare. It
+ *     is forgotten if an envelope follows, because it is then a message
  */
 public record ProcessState<S>(
     S own,
@@ -35,8 +36,12 @@ public record ProcessState<S>(
     long length,
     long refusedAt,
     Optional<Stray> stray) {
-  /** The event that has made the process this long. */
-  record Stray(Class<?> type, long length) {}
+  /**
+   * The event that has made the process this long.
+   *
+   * @param type the stored type if it is erased, and otherwise the name of its class
+   */
+  record Stray(String type, boolean isErased, long length) {}
 
   /**
    * A message's place in the queue.
@@ -212,8 +217,28 @@ public record ProcessState<S>(
 
   /** The state after a payload of the application. */
   ProcessState<S> afterPayload(S newOwn, Optional<Class<?>> undeclared) {
-    Optional<Stray> first = stray.or(() -> undeclared.map(type -> new Stray(type, length + 1)));
+    Optional<Stray> first =
+        stray.or(() ->
+            undeclared.map(type -> new Stray(type.getName(), /* isErased= */ false, length + 1)));
+    return with(newOwn, length + 1, first);
+  }
+
+  ProcessState<S> afterErased(String type) {
+    return with(
+        own,
+        length + 1,
+        stray.or(() -> Optional.of(new Stray(type, /* isErased= */ true, length + 1))));
+  }
+
+  /** Folds an erased event that no envelope follows, if the application has a function for it. */
+  ProcessState<S> settled(Optional<BiFunction<S, String, S>> evolveErased) {
+    return evolveErased.isPresent() && stray.isPresent() && stray.get().isErased()
+        ? with(evolveErased.get().apply(own, stray.get().type()), length, Optional.empty())
+        : this;
+  }
+
+  private ProcessState<S> with(S newOwn, long newLength, Optional<Stray> newStray) {
     return new ProcessState<>(
-        newOwn, commands, timed, phase, firstVersion, length + 1, refusedAt, first);
+        newOwn, commands, timed, phase, firstVersion, newLength, refusedAt, newStray);
   }
 }

@@ -139,8 +139,13 @@ public final class ProcessStreams {
             source.streams(streams.entityType(), Object.class),
             new ProcessDecider<>(definition, targets))
         .loadAt(processId, version)
-        .thenApply(loaded ->
-            Optional.ofNullable(loaded.state().stray().isEmpty() ? loaded.state().own() : null));
+        .thenApply(loaded -> ownOf(loaded.state()));
+  }
+
+  /** The state of the application's functions; empty if it has none, or would lack an event. */
+  @SuppressWarnings("unchecked") // Each state of these streams is folded with this definition.
+  public <S> Optional<Object> ownOf(ProcessState<S> state) {
+    return new ProcessDecider<>((Definition<S, ?>) definition, targets).knownOwn(state);
   }
 
   /**
