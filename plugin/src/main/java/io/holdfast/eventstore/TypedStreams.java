@@ -311,7 +311,8 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
     return inStream(
         entityId,
         streamId ->
-            Stages.unwrapped(WholeStreams.read(store, streamId).thenApply(whole -> typedEvents(whole, wanted))));
+            Stages.unwrapped(
+                WholeStreams.read(store, streamId).thenApply(whole -> typedEvents(whole, wanted))));
   }
 
   private TypedEvents<E> typedEvents(

@@ -13,9 +13,9 @@ import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.jdbc.JdbcReadModel;
-import io.holdfast.test.Patience;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +46,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 class ReadModelsTest {
   record Greeted(String name) {}
 
-  private final EventStore store = OwnStores.withSubscriptionSettings("min-backoff = 10 ms", Greeted.class);
+  private final EventStore store =
+      OwnStores.withSubscriptionSettings("min-backoff = 10 ms", Greeted.class);
   private final TypedStreams<Greeted> people = store.streams("Person", Greeted.class);
   private final DataSource database =
       new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
@@ -54,8 +55,7 @@ class ReadModelsTest {
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(HoldfastAutoConfiguration.class))
           .withBean(EventStore.class, () -> store)
-          .withPropertyValues(
-              "holdfast.spring.store=memory");
+          .withPropertyValues("holdfast.spring.store=memory");
 
   @Test
   void jdbcTemplateAndTransactionalCodeJoinTheTransaction() {
@@ -254,7 +254,11 @@ class ReadModelsTest {
         .run(context -> {
           DurableSubscription subscription =
               context.getBean(DurableSubscriptions.class).get("hanging");
-          get(context.getBean(EventStore.class).streams("Person", Greeted.class).append("1", new Greeted("Ada"), new Greeted("Bo")));
+          get(
+              context
+                  .getBean(EventStore.class)
+                  .streams("Person", Greeted.class)
+                  .append("1", new Greeted("Ada"), new Greeted("Bo")));
           get(subscription.awaitCaughtUp(Patience.LIMIT));
           assertThat(get(subscription.parked()))
               .extracting(ParkedEvent::attempts)

@@ -52,7 +52,6 @@ public final class MessageReaders {
 
   private volatile List<Reader> readers = List.of();
 
-
   MessageReaders() {}
 
   public synchronized void add(EventSerializer serializer, Reader reader) {

@@ -88,7 +88,6 @@ final class DecodedRange {
     }
     long nextPageFrom = continueFrom.orElse(range.toVersion() + 1);
     long highestCovered = range.reverse() ? range.toVersion() : nextPageFrom - 1;
-    return new ReadStreamResult(
-        events, continueFrom, stream, highestCovered);
+    return new ReadStreamResult(events, continueFrom, stream, highestCovered);
   }
 }

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
  * Deletes the events of persistent actors. Thread-safe.
  *
  * <p>An actor may delete events that readers of the feed still need. So unless {@code
- * feed.keep-deleted-events} is off, a deletion is at first only kept in the stream's properties, such as
- * "up to event 40, at noon" ({@link KeptDeletions}). That hides the events from the actor. Later
- * they are <em>purged</em>: their rows go, and then the kept deletion.
+ * feed.keep-deleted-events} is off, a deletion is at first only kept in the stream's properties,
+ * such as "up to event 40, at noon" ({@link KeptDeletions}). That hides the events from the actor.
+ * Later they are <em>purged</em>: their rows go, and then the kept deletion.
  *
  * @param hasFeed whether the store has a feed
  * @param own remembers this node's streams that have kept deletions, for their later purge

@@ -40,8 +40,7 @@ public record ActorRecoveries(
     SnapshotChecks snapshots,
     Measurements measurements) {
   /** The events that a recovery needs, and its load of a snapshot, if that is known. */
-  private record Needed(
-      String persistenceId, long from, long to, long max, Optional<Load> load) {}
+  private record Needed(String persistenceId, long from, long to, long max, Optional<Load> load) {}
 
   /** Recovers the stream, sends its events at the pace of the actor, and answers the request. */
   public void execute(
@@ -114,7 +113,12 @@ public record ActorRecoveries(
                 .use(w -> w.current(needed.persistenceId()))
                 .thenApply(KeptDeletions::applyTo)
                 .thenCompose(stream ->
-                    snapshots.checkDeleted(needed.persistenceId(), needed.from(), stream.deletedTo(), needed.load())
+                    snapshots
+                        .checkDeleted(
+                            needed.persistenceId(),
+                            needed.from(),
+                            stream.deletedTo(),
+                            needed.load())
                         .thenCompose(checked -> replayUndeleted(needed, stream, receiver))));
   }
 
@@ -129,7 +133,8 @@ public record ActorRecoveries(
                 .run(storage.readAhead(pages, use()), needed.max(), receiver)
                 .thenRun(() -> {
                   if (pages.foundDeletedTo() > 0) {
-                    throw SnapshotChecks.deletedMeanwhile(needed.persistenceId(), pages.foundDeletedTo());
+                    throw SnapshotChecks.deletedMeanwhile(
+                        needed.persistenceId(), pages.foundDeletedTo());
                   }
                 }));
   }

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The steps of the public {@code Cleanup}, each for one id. The feed may keep the events that
- * actors delete. To <em>purge</em> events is to remove their rows. In a dry run, a step only logs its
- * change. Thread-safe.
+ * actors delete. To <em>purge</em> events is to remove their rows. In a dry run, a step only logs
+ * its change. Thread-safe.
  */
 public final class CleanupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(CleanupSteps.class);

@@ -70,7 +70,8 @@ public record JournalParts(
     int remembered = keepDeleted.time().isPresent() ? settings.writer().maxRememberedStreams() : 0;
     OwnDeletions ownDeletions = new OwnDeletions(/* maxStreams= */ remembered);
     ActorDeletions deletions =
-        new ActorDeletions(storage, keepDeleted, settings.feed(), clocks, ownDeletions, writers::temporaryWriter);
+        new ActorDeletions(
+            storage, keepDeleted, settings.feed(), clocks, ownDeletions, writers::temporaryWriter);
     return new JournalParts(
         writer,
         new ActorWrites(

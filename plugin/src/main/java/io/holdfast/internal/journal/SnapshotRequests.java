@@ -82,7 +82,8 @@ public final class SnapshotRequests {
               origins.onLoad(load.actor(), new Load(store, snapshot.isPresent(), isLatest));
               load.succeed(snapshot);
             } else {
-              origins.onLoad(load.actor(), new Load(store, /* isFound= */ false, /* isLatest= */ false));
+              origins.onLoad(
+                  load.actor(), new Load(store, /* isFound= */ false, /* isLatest= */ false));
               load.fail(translate(failure));
             }
           });

@@ -148,7 +148,9 @@ public final class WritePlan {
     }
   }
 
-  /** Fills the numbers after the last batch. Those between batches are filled with the later one. */
+  /**
+   * Fills the numbers after the last batch. Those between batches are filled with the later one.
+   */
   private void fillEnd(List<AtomicWrite> writes) {
     String persistenceId = writes.get(0).persistenceId();
     long first =

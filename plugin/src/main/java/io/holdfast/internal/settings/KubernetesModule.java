@@ -14,6 +14,8 @@ public final class KubernetesModule {
   private KubernetesModule() {}
 
   /**
+   * Checks that an enabled module is on the class path.
+   *
    * @throws IllegalArgumentException if the module is enabled, and Pekko does not start it
    */
   public static void requireIfEnabled(Config config) {

@@ -307,7 +307,9 @@ class ThreeReplicasTest {
 
   private JournalSystem journal(EmbeddedCassandra node, String keyspace, String settings) {
     return JournalSystem.start(
-        CASSANDRA, keyspace, OneNode.settings(node.contactPoint(), node.datacenter()) + TestConfig.PURGING + settings);
+        CASSANDRA,
+        keyspace,
+        OneNode.settings(node.contactPoint(), node.datacenter()) + TestConfig.PURGING + settings);
   }
 
   private static Object askSnapshots(JournalSystem journal, Object request) throws Exception {

@@ -53,7 +53,8 @@ class UnloggedBatchesTest {
   private record Node(CqlGate gate, JournalSystem journal) implements AutoCloseable {
     static Node start() {
       CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
-      return new Node(gate, JournalSystem.start(CASSANDRA, keyspace, TestConfig.PURGING + gate.settings()));
+      return new Node(
+          gate, JournalSystem.start(CASSANDRA, keyspace, TestConfig.PURGING + gate.settings()));
     }
 
     void dieAfter(CqlRequest request, String id, Runnable cause) throws InterruptedException {

@@ -27,7 +27,6 @@ class CleanupShutdownTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
-
   /** Far more ids than a cleanup can handle before the system has ended. */
   private static final int MANY = 200_000;
 
@@ -43,11 +42,11 @@ class CleanupShutdownTest {
             CASSANDRA,
             keyspace,
             """
-                holdfast.journal.circuit-breaker.call-timeout = 1 hour
-                holdfast.journal.recovery-event-timeout = 2 hours
-                pekko.coordinated-shutdown.run-by-actor-system-terminate = %s
-                """
-                    .formatted(isCoordinated))) {
+            holdfast.journal.circuit-breaker.call-timeout = 1 hour
+            holdfast.journal.recovery-event-timeout = 2 hours
+            pekko.coordinated-shutdown.run-by-actor-system-terminate = %s
+            """
+                .formatted(isCoordinated))) {
       for (String id : List.of("all", "events", "before")) {
         run(node, id, new Diary.Write("ab"), new Diary.Save(), new Diary.Delete(1));
       }

@@ -125,7 +125,8 @@ class DeletingActorsTest {
     assertThat(run(node, "covered")).isEqualTo("abcd at 4");
     assertThat(run(node, "unsaved")).isEqualTo("d at 4");
     Recovery toSnapshot = Recovery.create(2);
-    assertThat(Diary.ask(Diary.open(node, "unneeded", toSnapshot), new Write(""))).startsWith("ab ");
+    assertThat(Diary.ask(Diary.open(node, "unneeded", toSnapshot), new Write("")))
+        .startsWith("ab ");
     assertThat(Diary.ask(Diary.open(node, "unneeded", Recovery.none()), new Write("e")))
         .isEqualTo("e at 5");
   }

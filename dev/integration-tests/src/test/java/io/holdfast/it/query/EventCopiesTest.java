@@ -58,7 +58,8 @@ class EventCopiesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
-  private static final String SETTINGS = TestConfig.PURGING + "holdfast.cassandra.partition-size = 10\n";
+  private static final String SETTINGS =
+      TestConfig.PURGING + "holdfast.cassandra.partition-size = 10\n";
 
   private final String keyspace = KEYSPACES.empty();
   private final MeterRegistry meters = new SimpleMeterRegistry();

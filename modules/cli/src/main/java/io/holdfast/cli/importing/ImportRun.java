@@ -252,7 +252,12 @@ final class ImportRun {
       return IdResult.failed(id, Kind.REMOVED, detail + advice);
     }
     StreamWrites writes =
-        new StreamWrites(requireNonNull(target), id, copy, /* sourceDeletedTo= */ copy.highest(), /* sourceSnapshot= */ -1);
+        new StreamWrites(
+            requireNonNull(target),
+            id,
+            copy,
+            /* sourceDeletedTo= */ copy.highest(),
+            /* sourceSnapshot= */ -1);
     writes.delete();
     String deleted = detail + (isAllGone ? "it is" : "they are") + " deleted now";
     ImportFinding note = new ImportFinding(id, Kind.REMOVED, /* problem= */ false, null, deleted);

@@ -13,8 +13,8 @@ import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.spring.HoldfastAutoConfiguration;
-import io.holdfast.test.Patience;
 import io.holdfast.spring.OwnStores;
+import io.holdfast.test.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +85,9 @@ class JpaReadModelTest {
     }
   }
 
-  private final EventStore store = OwnStores.withSubscriptionSettings("min-backoff = 10 ms, max-backoff = 50 ms, max-attempts = 2", OrderPaid.class);
+  private final EventStore store =
+      OwnStores.withSubscriptionSettings(
+          "min-backoff = 10 ms, max-backoff = 50 ms, max-attempts = 2", OrderPaid.class);
   private final TypedStreams<OrderPaid> orders = store.streams("Order", OrderPaid.class);
   private final DataSource database =
       new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
@@ -100,8 +102,7 @@ class JpaReadModelTest {
           .withUserConfiguration(Application.class)
           .withBean(EventStore.class, () -> store)
           .withBean(DataSource.class, () -> database)
-          .withPropertyValues(
-              "holdfast.spring.store=memory");
+          .withPropertyValues("holdfast.spring.store=memory");
 
   @Test
   void theManualShowsTheExample() throws IOException {

@@ -10,8 +10,8 @@ import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.spring.HoldfastAutoConfiguration;
-import io.holdfast.test.Patience;
 import io.holdfast.spring.OwnStores;
+import io.holdfast.test.Patience;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 import javax.sql.DataSource;
@@ -87,7 +87,9 @@ class SqlLibrariesTest {
   @ParameterizedTest
   @ValueSource(classes = {WithSpringDataJdbc.class, WithJooq.class, WithTransactionsOfJooq.class})
   void rowsAreCommittedAndRolledBackWithTheOffset(Class<?> application) throws Exception {
-    EventStore store = OwnStores.withSubscriptionSettings("min-backoff = 10 ms, max-attempts = 2", OrderPaid.class);
+    EventStore store =
+        OwnStores.withSubscriptionSettings(
+            "min-backoff = 10 ms, max-attempts = 2", OrderPaid.class);
     TypedStreams<OrderPaid> orders = store.streams("Order", OrderPaid.class);
     get(orders.append("1", new OrderPaid(1)));
     get(orders.append("2", new OrderPaid(-2)));
@@ -109,8 +111,7 @@ class SqlLibrariesTest {
         .withUserConfiguration(application)
         .withBean(EventStore.class, () -> store)
         .withBean(DataSource.class, () -> database)
-        .withPropertyValues(
-            "holdfast.spring.store=memory")
+        .withPropertyValues("holdfast.spring.store=memory")
         .run(context -> {
           JdbcReadModel model = context.getBean(JdbcReadModel.class);
           get(model.subscription().awaitCaughtUp(Patience.LIMIT));

@@ -46,6 +46,8 @@ public record HttpSettings(
   }
 
   /**
+   * Checks that a server outside loopback has a token.
+   *
    * @throws IllegalArgumentException if other machines could use the API without a token
    */
   public static void requireToken(String section, String host, String token) {
