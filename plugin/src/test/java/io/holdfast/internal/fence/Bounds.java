@@ -18,6 +18,7 @@ final class Bounds {
   private int questions;
   private int cleanUps;
   private int deletions;
+  private boolean onlyKinds;
   private int weeks;
   private boolean reader;
   private boolean scanner;
@@ -88,6 +89,7 @@ final class Bounds {
     copy.questions = questions;
     copy.cleanUps = cleanUps;
     copy.deletions = deletions;
+    copy.onlyKinds = onlyKinds;
     copy.weeks = weeks;
     copy.reader = reader;
     copy.scanner = scanner;
@@ -151,6 +153,11 @@ final class Bounds {
   /** Each writer may clean its inbox up. */
   Bounds withCleanUps(int count) {
     return with(count + " clean-ups", copy -> copy.cleanUps = count);
+  }
+
+  /** A deletion changes only the kind of the last cut, as when no event is left to delete. */
+  Bounds withOnlyKindsOfCuts() {
+    return with("only kinds of cuts", copy -> copy.onlyKinds = true);
   }
 
   /** Each actor may delete events. */
@@ -566,6 +573,10 @@ final class Bounds {
 
   int cleanUps() {
     return cleanUps;
+  }
+
+  boolean onlyKinds() {
+    return onlyKinds;
   }
 
   int deletions() {

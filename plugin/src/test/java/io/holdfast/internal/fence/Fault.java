@@ -62,6 +62,8 @@ enum Fault {
   REPEATED_DELETION_SKIPPED,
   /** A claimer does not notice that the owner has deleted events meanwhile. */
   CLAIM_MISSES_DELETION,
+  /** A claimer does not notice that the owner has changed the kind of the last cut meanwhile. */
+  CLAIM_MISSES_TRUNCATION,
   /** A writer goes on in its epoch after a write of unknown outcome. */
   EPOCH_KEPT_IN_DOUBT,
   /** A request that got no answer is said not to have been sent. */

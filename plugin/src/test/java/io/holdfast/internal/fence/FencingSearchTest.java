@@ -38,6 +38,7 @@ class FencingSearchTest {
         Bounds.of(2, 1, 3).withEarlierBuild(),
         Bounds.of(2, 1, 2).withClaimingWriter(),
         Bounds.of(2, 1, 2).withDeletions(1),
+        Bounds.of(2, 1, 2).withDeletions(1).withOnlyKindsOfCuts().withClaimingWriter(),
         Bounds.of(1, 1, 2).withReplicas().withReader(),
         Bounds.of(2, 1, 1).withScanner(),
         Bounds.of(2, 1, 1).withParts(1),
@@ -733,6 +734,7 @@ class FencingSearchTest {
         Arguments.of(Fault.NO_DEPENDENCY_ON_ADOPTER, takeover(imports(2))),
         Arguments.of(
             Fault.NO_DEPENDENCY_ON_PROVER, Bounds.of(3, 1, 1).withFeed(1).withQuietWriter()),
+        Arguments.of(Fault.CLAIM_MISSES_TRUNCATION, Bounds.of(2, 1, 2).withDeletions(1).withOnlyKindsOfCuts().withClaimingWriter()),
         Arguments.of(Fault.NO_DEPENDENCY_ON_DELETED, once.withFeed(1).withDeletions(1)),
         Arguments.of(Fault.NO_ADOPTION, once.withFeed(1)),
         Arguments.of(Fault.NO_ADOPTION, Bounds.of(2, 1, 0).withParts(1).withFeed(1)),

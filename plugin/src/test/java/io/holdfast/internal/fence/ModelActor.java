@@ -412,6 +412,9 @@ final class ModelActor {
       world.violate(
           "the owner recovered a deletion to " + recovered.deletedTo() + ", but there is " + row);
     }
+    if (ownersHistory() != null && row != null && !row.truncation().equals(recovered.truncation())) {
+      world.violate("the owner recovered " + recovered.truncation() + ", but there is " + row);
+    }
   }
 
   /** The epoch that the writer remembers, or has read last if it forgets. */
@@ -590,6 +593,10 @@ final class ModelActor {
     deletions--;
     state = State.DELETING;
     answers.add("delete to " + to);
+    if (bounds.onlyKinds()) {
+      changeKindOfCut(to);
+      return;
+    }
     world.requestDeletion(to);
     // Only a resend can make a refusal false. To see that, each change needs its own properties.
     String properties = World.properties(to) + (bounds.resend() ? "w" + index + deletions : "");
@@ -605,6 +612,19 @@ final class ModelActor {
               world.refuse(List.of(properties));
             }
             skipDeletionIfPlanted();
+            stop();
+          }
+        });
+  }
+
+  private void changeKindOfCut(int to) {
+    var change = new Writer.Change(0, Optional.empty(), Optional.of(Truncation.NONE.withTo(to)));
+    begin(
+        () -> writer().change(World.STREAM, _ -> completedFuture(change)),
+        (changed, failure) -> {
+          if (failure == null) {
+            state = State.ACTIVE;
+          } else {
             stop();
           }
         });

@@ -804,12 +804,17 @@ final class ModelStorage {
         UUID storedCheck = now == null ? null : now.checkedBy();
         boolean setsCheck = next.checkedBy() != null && fault != Fault.WINNER_STORED_WITHOUT_CHECK;
         claimRow(
-            now != null && fault == Fault.CLAIM_MISSES_DELETION
+            now != null && (fault == Fault.CLAIM_MISSES_DELETION || missesTruncation(now))
                 ? now.takenBy(next.owner(), next.epoch(), next.head())
                 : next.withCheckBy(setsCheck ? next.checkedBy() : storedCheck));
         return true;
       }
       return false;
+    }
+
+    /** A claim writes a truncation only if it changes it. */
+    private boolean missesTruncation(StreamOwnership now) {
+      return previous != null && !now.truncation().equals(previous.truncation());
     }
 
     private boolean isApplied(@Nullable StreamOwnership now) {
@@ -818,6 +823,8 @@ final class ModelStorage {
       }
       return now.deletedTo() == previous.deletedTo()
           && Objects.equals(now.properties(), previous.properties())
+          && (fault == Fault.CLAIM_MISSES_TRUNCATION
+              || now.truncation().to() == previous.truncation().to())
           && (fault == Fault.CLAIM_MISSES_CHECK
               || Objects.equals(now.checkedBy(), previous.checkedBy()));
     }
@@ -836,9 +843,11 @@ final class ModelStorage {
   private final class RecordDeletion implements Effectful<Boolean> {
     private final long deletedTo;
     private final @Nullable String properties;
+    private final Optional<Truncation> truncation;
     private final long expectedEpoch;
 
-    RecordDeletion(long deletedTo, @Nullable String properties, long expectedEpoch) {
+    RecordDeletion(long deletedTo, @Nullable String properties, Optional<Truncation> truncation, long expectedEpoch) {
+      this.truncation = truncation;
       this.deletedTo = deletedTo;
       this.properties = properties;
       this.expectedEpoch = expectedEpoch;
@@ -852,6 +861,7 @@ final class ModelStorage {
       }
       claimRow(
           new StreamOwnership(row.owner(), row.epoch(), row.head(), deletedTo, properties)
+              .with(truncation.orElse(row.truncation()))
               .withCheckBy(row.checkedBy()));
       return true;
     }
@@ -1201,7 +1211,12 @@ final class ModelStorage {
         + row.head()
         + deleted
         + properties
+        + shortened(row.truncation())
         + checkOf(row);
+  }
+
+  private static String shortened(Truncation truncation) {
+    return truncation.equals(Truncation.NONE) ? "" : " truncated to " + truncation.to();
   }
 
   static String checkOf(StreamOwnership row) {
@@ -1549,8 +1564,8 @@ final class ModelStorage {
         long expectedEpoch,
         Optional<Truncation> truncation) {
       return update(
-          "record deletion to " + deletedTo + " and " + properties + " if e" + expectedEpoch,
-          new RecordDeletion(deletedTo, properties, expectedEpoch));
+          "record deletion to " + deletedTo + " and " + properties + truncation.map(ModelStorage::shortened).orElse("") + " if e" + expectedEpoch,
+          new RecordDeletion(deletedTo, properties, truncation, expectedEpoch));
     }
 
     @Override
