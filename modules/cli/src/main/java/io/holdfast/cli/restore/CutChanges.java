@@ -12,6 +12,7 @@ import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.reserved.SettingsKeys;
+import io.holdfast.internal.fence.StreamOwnership;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -113,10 +114,22 @@ record CutChanges(Reads reads, PassRunner runner, LoadedTables tables, CutPlan p
   private void storeEnd(StreamCut cut, UUID owner) {
     if (cut.found().row().filter(FoundStream.Row::isCut).isEmpty()) {
       long epoch = tables.createdMicros();
+      cut.found().row().ifPresent(row -> keepTruncated(cut, row.owner(), epoch));
       new Cql(reads)
           .write(
               "UPDATE %s.streams USING TIMESTAMP ? SET owner = ?, epoch = ?, head = ?, deleted_to = ?, properties = ? WHERE persistence_id = ?",
               epoch, owner, epoch, cut.head(), cut.deletedTo(), cut.properties(), cut.id());
+    }
+  }
+
+  /** The backup may lack more of a truncated stream's events than its row says. */
+  private void keepTruncated(StreamCut cut, StreamOwnership row, long writeTime) {
+    long to = row.truncation().extended(row.deletedTo(), cut.deletedTo()).to();
+    if (to > row.truncation().to()) {
+      new Cql(reads)
+          .write(
+              "UPDATE %s.streams USING TIMESTAMP ? SET truncated_to = ? WHERE persistence_id = ?",
+              writeTime, to, cut.id());
     }
   }
 

@@ -146,6 +146,7 @@ class ReturnToServiceTest {
       for (int i = 0; i < 3; i++) {
         node.append("Holed", 10);
       }
+      get(store.truncateStream("Holed", 3));
       get(store.appendAll(AppendToStreams.of(one("Left"), one("Right"))));
       ActorRef saved = Diary.open(node.system().classicSystem(), "saved");
       ActorRef deleting = Diary.open(node.system().classicSystem(), "deleting");
@@ -204,6 +205,7 @@ class ReturnToServiceTest {
       assertThat(countRows(database, "Young")).isZero();
       assertThat(get(node.store().readStream("Undeleted")).events()).hasSize(8);
       assertThat(get(node.store().readStream("Trimmed")).events()).hasSize(5);
+      assertThat(get(node.store().getStreamInfo("Holed")).truncatedTo()).isEqualTo(24);
       Map<String, Long> next =
           Map.of(
               "Long",
