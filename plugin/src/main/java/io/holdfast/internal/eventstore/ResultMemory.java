@@ -16,13 +16,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * that wait while they hold memory could deadlock.
  */
 final class ResultMemory {
+  private final String store; // The path of its settings.
   private final long maxBytes;
   private final AtomicLong heldByAll = new AtomicLong();
 
   /**
    * @param maxBytes for the events of one result, and for those of all unfinished results
    */
-  ResultMemory(long maxBytes) {
+  ResultMemory(String store, long maxBytes) {
+    this.store = store;
     this.maxBytes = maxBytes;
   }
 
@@ -55,11 +57,12 @@ final class ResultMemory {
             streamId,
             String.format(
                 Locale.ROOT,
-                "stream '%s': the first %,d events of this read have %,d bytes, and a result may have %,d on this node. Read fewer at a time with a limit and continueFrom(), use streamEvents, or raise the heap and holdfast.cassandra.max-read-bytes",
+                "stream '%s': the first %,d events of this read have %,d bytes, and a result may have %,d on this node. Read fewer at a time with a limit and continueFrom(), use streamEvents, or raise the heap and %s.cassandra.max-read-bytes",
                 streamId,
                 events,
                 bytes,
-                maxBytes));
+                maxBytes,
+                store));
       }
     }
 

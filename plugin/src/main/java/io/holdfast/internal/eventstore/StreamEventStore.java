@@ -110,7 +110,7 @@ final class StreamEventStore implements EventStore {
         clocks,
         measurements,
         settings,
-        new ResultMemory(settings.readBytes().result()),
+        new ResultMemory(settings.store(), settings.readBytes().result()),
         /* callTimeout= */ null);
   }
 

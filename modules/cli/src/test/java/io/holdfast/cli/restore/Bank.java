@@ -374,9 +374,9 @@ public final class Bank implements AutoCloseable {
           .as(note + " is readable")
           .isEqualTo(!clients.erased.contains(note.substring("Note|".length())));
     }
+    if (inexact.isEmpty()) { // An actor whose snapshot is before its deletion does not recover.
     long diary =
         Diary.ask(Diary.open(second.system().classicSystem(), DIARY), new Diary.Write(1)) - 1;
-    if (inexact.isEmpty()) {
       softly
           .assertThat(diary)
           .as(DIARY)
