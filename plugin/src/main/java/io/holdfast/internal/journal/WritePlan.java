@@ -138,18 +138,17 @@ public final class WritePlan {
   }
 
   /**
-   * Fills the numbers before the first batch. An empty stream would skip a long gap, as if events
-   * after the actor's snapshot were deleted.
+   * Fills a long gap before the first batch. An empty stream would skip it, as if events after the actor's snapshot were deleted.
    */
   private void fillStart(AtomicWrite first) {
-    if (rejections.getFirst().isPresent() && !batches.isEmpty()) {
-      long last = batches.getFirst().firstSequenceNr() - 1;
+    long last = batches.isEmpty() ? 0 : batches.getFirst().firstSequenceNr() - 1;
+    if (last - first.lowestSequenceNr() + 1 >= settings.maxBatchSize()) {
       batches.addFirst(Batch.ofFillers(first.persistenceId(), first.lowestSequenceNr(), last));
     }
   }
 
   /**
-   * Fills the numbers after the last batch. Those between batches are filled with the later one.
+   * Fills the numbers after the last batch. Other gaps are filled with the batch after them.
    */
   private void fillEnd(List<AtomicWrite> writes) {
     String persistenceId = writes.get(0).persistenceId();

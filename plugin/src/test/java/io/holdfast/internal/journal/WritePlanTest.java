@@ -215,8 +215,7 @@ class WritePlanTest {
   @Test
   void rejectsAWriteOfTooManyBytes() {
     WritePlan plan = plan(write("a", 1, event(1_000), event(1_000)), write("a", 3, event()));
-    assertThat(sequenceNrs(plan)).containsExactly(List.of(), List.of(3L));
-    assertThat(plan.batches().getFirst()).isEqualTo(Batch.ofFillers("a", 1, 2));
+    assertThat(sequenceNrs(plan)).containsExactly(List.of(3L));
     assertThat(rejection(plan, 0))
         .isInstanceOf(BatchRejectedException.class)
         .hasMessageContaining("2000 bytes (journal.max-batch-bytes)");
@@ -227,7 +226,7 @@ class WritePlanTest {
   void rejectsAnEventWithoutAManifestAlone() {
     WritePlan plan = plan(write("a", 1, manifest(null)), write("a", 2, "event"));
     assertThat(rejection(plan, 0)).hasMessageContaining("manifest is null");
-    assertThat(sequenceNrs(plan)).containsExactly(List.of(), List.of(2L));
+    assertThat(sequenceNrs(plan)).containsExactly(List.of(2L));
   }
 
   @Test
@@ -259,7 +258,7 @@ class WritePlanTest {
         .hasMessageContaining("1048598 bytes of persistence id, event types and tags")
         .hasMessageContaining("at most 1048576")
         .hasMessageContaining("Use fewer or shorter tags");
-    assertThat(sequenceNrs(plan)).containsExactly(List.of(), List.of(3L, 4L), List.of(5L));
+    assertThat(sequenceNrs(plan)).containsExactly(List.of(3L, 4L), List.of(5L));
   }
 
   @Test
