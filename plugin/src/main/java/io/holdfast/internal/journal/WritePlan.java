@@ -138,7 +138,8 @@ public final class WritePlan {
   }
 
   /**
-   * Fills a long gap before the first batch. An empty stream would skip it, as if events after the actor's snapshot were deleted.
+   * Fills a long gap before the first batch. An empty stream would skip it, as if events after the
+   * actor's snapshot were deleted.
    */
   private void fillStart(AtomicWrite first) {
     long last = batches.isEmpty() ? 0 : batches.getFirst().firstSequenceNr() - 1;
@@ -147,9 +148,7 @@ public final class WritePlan {
     }
   }
 
-  /**
-   * Fills the numbers after the last batch. Other gaps are filled with the batch after them.
-   */
+  /** Fills the numbers after the last batch. Other gaps are filled with the batch after them. */
   private void fillEnd(List<AtomicWrite> writes) {
     String persistenceId = writes.get(0).persistenceId();
     long first =

@@ -734,7 +734,9 @@ class FencingSearchTest {
         Arguments.of(Fault.NO_DEPENDENCY_ON_ADOPTER, takeover(imports(2))),
         Arguments.of(
             Fault.NO_DEPENDENCY_ON_PROVER, Bounds.of(3, 1, 1).withFeed(1).withQuietWriter()),
-        Arguments.of(Fault.CLAIM_MISSES_TRUNCATION, Bounds.of(2, 1, 2).withDeletions(1).withOnlyKindsOfCuts().withClaimingWriter()),
+        Arguments.of(
+            Fault.CLAIM_MISSES_TRUNCATION,
+            Bounds.of(2, 1, 2).withDeletions(1).withOnlyKindsOfCuts().withClaimingWriter()),
         Arguments.of(Fault.NO_DEPENDENCY_ON_DELETED, once.withFeed(1).withDeletions(1)),
         Arguments.of(Fault.NO_ADOPTION, once.withFeed(1)),
         Arguments.of(Fault.NO_ADOPTION, Bounds.of(2, 1, 0).withParts(1).withFeed(1)),

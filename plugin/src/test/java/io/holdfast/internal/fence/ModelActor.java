@@ -412,7 +412,9 @@ final class ModelActor {
       world.violate(
           "the owner recovered a deletion to " + recovered.deletedTo() + ", but there is " + row);
     }
-    if (ownersHistory() != null && row != null && !row.truncation().equals(recovered.truncation())) {
+    if (ownersHistory() != null
+        && row != null
+        && !row.truncation().equals(recovered.truncation())) {
       world.violate("the owner recovered " + recovered.truncation() + ", but there is " + row);
     }
   }

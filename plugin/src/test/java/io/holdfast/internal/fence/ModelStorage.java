@@ -846,7 +846,11 @@ final class ModelStorage {
     private final Optional<Truncation> truncation;
     private final long expectedEpoch;
 
-    RecordDeletion(long deletedTo, @Nullable String properties, Optional<Truncation> truncation, long expectedEpoch) {
+    RecordDeletion(
+        long deletedTo,
+        @Nullable String properties,
+        Optional<Truncation> truncation,
+        long expectedEpoch) {
       this.truncation = truncation;
       this.deletedTo = deletedTo;
       this.properties = properties;
@@ -1564,7 +1568,13 @@ final class ModelStorage {
         long expectedEpoch,
         Optional<Truncation> truncation) {
       return update(
-          "record deletion to " + deletedTo + " and " + properties + truncation.map(ModelStorage::shortened).orElse("") + " if e" + expectedEpoch,
+          "record deletion to "
+              + deletedTo
+              + " and "
+              + properties
+              + truncation.map(ModelStorage::shortened).orElse("")
+              + " if e"
+              + expectedEpoch,
           new RecordDeletion(deletedTo, properties, truncation, expectedEpoch));
     }
 

@@ -107,7 +107,10 @@ public final class CassandraNodes implements AutoCloseable {
 
   /** One node for a measurement. */
   public static EmbeddedCassandraBuilder single() {
-    return EmbeddedCassandra.builder().heap("2g").commitLogSync(SYNC).jvmOption("-Dcassandra.holdfast.disposable=true");
+    return EmbeddedCassandra.builder()
+        .heap("2g")
+        .commitLogSync(SYNC)
+        .jvmOption("-Dcassandra.holdfast.disposable=true");
   }
 
   private void relay(

@@ -186,7 +186,9 @@ class SpringSessionTest {
         .withInitializer(new TestcontainersLifecycleApplicationContextInitializer())
         .withConfiguration(AutoConfigurations.of(ServiceConnectionAutoConfiguration.class))
         .withUserConfiguration(Containers.class)
-        .withPropertyValues("spring.cassandra.contact-points=127.0.0.1:1", "holdfast.cassandra.require-commitlog-sync=off")
+        .withPropertyValues(
+            "spring.cassandra.contact-points=127.0.0.1:1",
+            "holdfast.cassandra.require-commitlog-sync=off")
         .run(this::verifyThatOfSpringBoot);
   }
 

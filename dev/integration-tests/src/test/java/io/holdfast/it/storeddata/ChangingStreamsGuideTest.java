@@ -74,7 +74,8 @@ class ChangingStreamsGuideTest {
       for (String source : sources) {
         Blocking.await(store.closeStream(source, ExpectedVersion.any()));
         for (StreamDomainEvent<?> event : Blocking.await(store.readStream(source)).events()) {
-          if (event.payload() instanceof ErasedPayload) throw new IllegalStateException(event.id() + " is erased");
+          if (event.payload() instanceof ErasedPayload)
+            throw new IllegalStateException(event.id() + " is erased");
           Set<String> tags = new HashSet<>(event.tags());
           tags.removeIf(tag -> tag.startsWith("holdfast-"));
           String id = source + "/" + event.id();

@@ -375,8 +375,8 @@ public final class Bank implements AutoCloseable {
           .isEqualTo(!clients.erased.contains(note.substring("Note|".length())));
     }
     if (inexact.isEmpty()) { // An actor whose snapshot is before its deletion does not recover.
-    long diary =
-        Diary.ask(Diary.open(second.system().classicSystem(), DIARY), new Diary.Write(1)) - 1;
+      long diary =
+          Diary.ask(Diary.open(second.system().classicSystem(), DIARY), new Diary.Write(1)) - 1;
       softly
           .assertThat(diary)
           .as(DIARY)
