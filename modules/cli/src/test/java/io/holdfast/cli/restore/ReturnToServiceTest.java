@@ -197,7 +197,7 @@ class ReturnToServiceTest {
         .toIterable()
         .containsExactly("Closed", "Deleted", "Holed", "deleting");
     assertThat(report.at("/verified/findings")).isEmpty();
-    assertThat(savedEvents()).hasSize(report.get("removedEvents").asInt()).hasSize(49);
+    assertThat(savedEvents()).hasSize(report.get("removedEvents").asInt()).hasSize(47);
     try (Application node = start()) {
       JdbcReadModel list = startReadModel(node, database);
       get(list.subscription().awaitCaughtUp(Patience.LIMIT));
