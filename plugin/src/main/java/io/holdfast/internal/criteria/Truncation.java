@@ -22,9 +22,4 @@ public record Truncation(long to, long limitsRevision) {
   public Truncation withTo(long version) {
     return new Truncation(version, limitsRevision);
   }
-
-  /** After a further cut of an unknown kind, a truncated stream is still truncated. */
-  public Truncation extended(long deletedTo, long newDeletedTo) {
-    return covers(deletedTo) ? withTo(newDeletedTo) : this;
-  }
 }

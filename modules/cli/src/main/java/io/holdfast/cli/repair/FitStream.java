@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
+import io.holdfast.cli.common.FoundCut;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.verify.Finding;
@@ -78,7 +79,7 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
     StreamOwnership fitting =
         new StreamOwnership(
                 owner.writer(), owner.epoch(), end.head(), deletedTo, before.properties())
-            .with(before.truncation().extended(before.deletedTo(), deletedTo));
+            .with(FoundCut.truncation(before, deletedTo, end.head()));
     if (!node.change(() -> node.storage().takeOwnership(persistenceId(), fitting, before))) {
       return Optional.of("the stream was used meanwhile");
     }

@@ -4,6 +4,7 @@ package io.holdfast.cli.repair;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.cli.common.FoundCut;
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.cli.verify.LoggedBatch;
@@ -210,7 +211,7 @@ final class LossAcceptance {
                 end,
                 deletedTo,
                 row.properties())
-            .with(row.truncation().extended(row.deletedTo(), deletedTo))
+            .with(FoundCut.truncation(row, deletedTo, end))
             .withCheckBy(row.checkedBy());
     if (!node.change(() -> storage.takeOwnership(id, ended, row))) {
       throw new IllegalArgumentException(

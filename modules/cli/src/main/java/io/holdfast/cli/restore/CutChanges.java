@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.restore;
 
+import io.holdfast.cli.common.FoundCut;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.common.Reads;
@@ -12,6 +13,7 @@ import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.fence.StreamOwnership;
+import io.holdfast.internal.fence.Owner;
 import io.holdfast.internal.reserved.SettingsKeys;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,7 +116,8 @@ record CutChanges(Reads reads, PassRunner runner, LoadedTables tables, CutPlan p
   private void storeEnd(StreamCut cut, UUID owner) {
     if (cut.found().row().filter(FoundStream.Row::isCut).isEmpty()) {
       long epoch = tables.createdMicros();
-      cut.found().row().ifPresent(row -> keepTruncated(cut, row.owner(), epoch));
+      StreamOwnership lost = StreamOwnership.createdBy(new Owner(owner, epoch));
+      storeTruncation(cut, cut.found().row().map(FoundStream.Row::owner).orElse(lost), epoch);
       new Cql(reads)
           .write(
               "UPDATE %s.streams USING TIMESTAMP ? SET owner = ?, epoch = ?, head = ?, deleted_to = ?, properties = ? WHERE persistence_id = ?",
@@ -122,9 +125,8 @@ record CutChanges(Reads reads, PassRunner runner, LoadedTables tables, CutPlan p
     }
   }
 
-  /** The backup may lack more of a truncated stream's events than its row says. */
-  private void keepTruncated(StreamCut cut, StreamOwnership row, long writeTime) {
-    long to = row.truncation().extended(row.deletedTo(), cut.deletedTo()).to();
+  private void storeTruncation(StreamCut cut, StreamOwnership row, long writeTime) {
+    long to = FoundCut.truncation(row, cut.deletedTo(), cut.head()).to();
     if (to > row.truncation().to()) {
       new Cql(reads)
           .write(

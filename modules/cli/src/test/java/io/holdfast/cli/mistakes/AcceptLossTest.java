@@ -111,6 +111,22 @@ class AcceptLossTest {
     assertThat(savedLines(saved)).hasSize(3 + 3 + 5);
   }
 
+  @Test
+  void aTruncatedStreamStaysSoWithoutItsRow(@TempDir Path saved) throws Exception {
+    try (TcpRelay relay = TcpRelay.start(CASSANDRA.contactPoint(), TcpRelay.Connection::plain);
+        Application node = scene.startBehind(relay)) {
+      node.append("intact", 1);
+      node.append("cut", 5);
+      get(node.store().truncateStream("cut", 3));
+      scene.execute("DELETE FROM KS.streams WHERE persistence_id = 'cut'");
+      relay.cut();
+      await().until(() -> scene.isRefused(node, "cut") && scene.hasRecordedLoss());
+
+      scene.run(0, "stream accept-loss cut -y --save-to " + saved);
+      assertThat(get(node.store().getStreamInfo("cut")).truncatedTo()).isEqualTo(2);
+    }
+  }
+
   private static List<String> savedLines(Path folder) {
     return Stream.of(folder.toFile().listFiles())
         .flatMap(file -> Assertions.linesOf(file).stream())

@@ -129,6 +129,7 @@ class RestoredBackupTest {
     execute(
         "UPDATE %s.streams SET deleted_to = 0"
             + " WHERE persistence_id IN ('DeletionLost', 'HalfDeletionLost')");
+    execute("UPDATE %s.streams SET truncated_to = null WHERE persistence_id = 'DeletionLost'");
     execute("UPDATE %s.streams SET epoch = 1000 WHERE persistence_id = 'TakeOverLost'");
     execute("UPDATE %s.streams SET head = 7 WHERE persistence_id = 'HeadAhead'");
     execute("UPDATE %s.streams SET head = 9, deleted_to = 7 WHERE persistence_id = 'OwnerAhead'");
@@ -153,6 +154,8 @@ class RestoredBackupTest {
 
     try (Application node = start()) {
       node.assertWhole(NEXT_VERSIONS.keySet());
+      assertThat(get(node.store().getStreamInfo("DeletionLost")).truncatedTo()).isEqualTo(3);
+      assertThat(get(node.store().getStreamInfo("Moved")).truncatedTo()).isZero();
       Map<String, Long> versions = new TreeMap<>();
       for (String stream : NEXT_VERSIONS.keySet()) {
         versions.put(stream, node.append(stream, 1));

@@ -147,6 +147,7 @@ class ReturnToServiceTest {
         node.append("Holed", 10);
       }
       get(store.truncateStream("Holed", 3));
+      node.append("Cut", 8);
       get(store.appendAll(AppendToStreams.of(one("Left"), one("Right"))));
       ActorRef saved = Diary.open(node.system().classicSystem(), "saved");
       ActorRef deleting = Diary.open(node.system().classicSystem(), "deleting");
@@ -156,7 +157,8 @@ class ReturnToServiceTest {
 
       backup = beginBackup();
       backup.take("events", "persistence_id IN ('Undeleted', 'Holed') AND partition_nr = 0");
-      backup.take("streams", "persistence_id = 'Holed'");
+      backup.take("streams", "persistence_id IN ('Holed', 'Cut')");
+      get(store.truncateStream("Cut", 5));
       get(store.truncateStream("Holed", 25));
       for (String id :
           List.of("Long", "Long", "Long", "Reopened", "Trimmed", "Young", "YoungAndGone")) {
@@ -179,7 +181,7 @@ class ReturnToServiceTest {
     try (Application node = start()) {
       node.append("Long", 1);
     }
-    execute("DELETE FROM KS.streams WHERE persistence_id = 'Holed'");
+    execute("DELETE FROM KS.streams WHERE persistence_id IN ('Holed', 'Cut')");
     backup.takeTables(table -> !table.equals("writers"));
     String began = backup.began().toString();
 
@@ -195,7 +197,7 @@ class ReturnToServiceTest {
 
     assertThat(report.get("inexactStreams").fieldNames())
         .toIterable()
-        .containsExactly("Closed", "Deleted", "Holed", "deleting");
+        .containsExactly("Closed", "Cut", "Deleted", "Holed", "deleting");
     assertThat(report.at("/verified/findings")).isEmpty();
     assertThat(savedEvents()).hasSize(report.get("removedEvents").asInt()).hasSize(47);
     try (Application node = start()) {
@@ -206,6 +208,8 @@ class ReturnToServiceTest {
       assertThat(get(node.store().readStream("Undeleted")).events()).hasSize(8);
       assertThat(get(node.store().readStream("Trimmed")).events()).hasSize(5);
       assertThat(get(node.store().getStreamInfo("Holed")).truncatedTo()).isEqualTo(24);
+      assertThat(get(node.store().getStreamInfo("Cut")).truncatedTo()).isEqualTo(4);
+      assertThat(get(node.store().getStreamInfo("Deleted")).truncatedTo()).isZero();
       Map<String, Long> next =
           Map.of(
               "Long",
