@@ -2,12 +2,14 @@
 package io.holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.internal.cassandra.schema.Schema;
@@ -18,7 +20,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code prepare-restore} with a role that has only {@code CREATE} on the whole keyspace. */
+/** A node and {@code prepare-restore}, with a role that has only {@code CREATE} on the keyspace. */
 @Tag("slow")
 @Tag("cli")
 class TableRightsTest {
@@ -36,9 +38,16 @@ class TableRightsTest {
       }
       administrator.execute("CREATE ROLE limited WITH LOGIN = true AND PASSWORD = 'secret'");
       administrator.execute("GRANT CREATE ON KEYSPACE shop TO limited");
-      administrator.execute("GRANT SELECT ON KEYSPACE system_views TO limited");
       for (TableDefinition table : Schema.TABLES) {
         administrator.execute("GRANT ALL ON TABLE shop.%s TO limited".formatted(table.name()));
+      }
+      try (Application blind = startNode(cassandra)) {
+        assertThatThrownBy(() -> Patience.get(blind.store().ready()))
+            .hasMessageContaining("GRANT SELECT ON KEYSPACE system_views TO <role>");
+      }
+      administrator.execute("GRANT SELECT ON KEYSPACE system_views TO limited");
+      try (Application node = startNode(cassandra)) {
+        Patience.get(node.store().ready());
       }
       List<UUID> before = ids(administrator);
 
@@ -57,6 +66,22 @@ class TableRightsTest {
       assertThat(prepared.code()).as(prepared.err()).isEqualTo(ExitCode.FINE);
       assertThat(ids(administrator)).hasSameSizeAs(before).filteredOn(before::contains).hasSize(2);
     }
+  }
+
+  private static Application startNode(EmbeddedCassandra cassandra) {
+    String driver =
+        """
+        datastax-java-driver {
+          basic.contact-points = ["%s:%s"]
+          basic.load-balancing-policy.local-datacenter = "%s"
+          advanced.auth-provider { class = PlainTextAuthProvider, username = limited, password = secret }
+        }
+        """
+            .formatted(
+                cassandra.contactPoint().getHostString(),
+                cassandra.contactPoint().getPort(),
+                cassandra.datacenter());
+    return Application.start(ConfigFactory.parseString(driver), "shop", 100_000);
   }
 
   private static Tool.Result prepareRestore(Tool tool) {

@@ -8,7 +8,7 @@ import io.holdfast.serialization.SerializedPayload;
 public final class EncryptedForms {
   public static final String AES_SIV = "application/vnd.holdfast.aes-siv";
 
-  /** Deprecated: written by earlier builds, and without {@link Tink}. */
+  /** Only read: earlier builds wrote it. */
   public static final String AES_GCM = "application/vnd.holdfast.aes-gcm";
 
   private EncryptedForms() {}

@@ -62,6 +62,8 @@ class UnreadableRolesTest {
       CREATE ROLE guest WITH LOGIN = true AND PASSWORD = 'guest'
       CREATE ROLE node WITH LOGIN = true AND PASSWORD = 'node'
       GRANT ALL ON KEYSPACE shop TO node
+      GRANT SELECT ON KEYSPACE system_views TO guest
+      GRANT SELECT ON KEYSPACE system_views TO node
       """
           .lines()
           .forEach(administrator::execute);

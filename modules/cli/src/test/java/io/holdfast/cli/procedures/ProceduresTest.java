@@ -159,6 +159,7 @@ class ProceduresTest {
     operator.write("limited.conf", Datacenters.config(west, "limited"));
     datacenters.createRole("limited");
     datacenters.cql("GRANT ALL ON KEYSPACE shop TO limited");
+    datacenters.cql("GRANT SELECT ON KEYSPACE system_views TO limited");
     for (String right : List.of("DROP", "CREATE", "ALTER", "MODIFY", "SELECT")) {
       datacenters.cql("REVOKE %s ON KEYSPACE shop FROM limited".formatted(right));
       assertRefused("./holdfast prepare-restore --config limited.conf", right);

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses a start if a Cassandra node has an {@link UnsafeSetting}. A node that cannot be asked
- * never fails a start, or no start would survive the loss of a replica.
+ * Refuses a start if a Cassandra node has an {@link UnsafeSetting}, or denies its settings to the
+ * role. A node that does not answer never fails a start, or no start would survive the loss of a
+ * replica.
  *
  * <p>A running node keeps asking for {@code commitlog_sync}, and only reports an unsafe mode:
  * otherwise one added Cassandra node could stop a whole service. The mode also guides how writes
@@ -30,6 +31,9 @@ public final class CommitLogSyncCheck {
 
   /** {@link Measurements#report} needs a lasting problem to be repeated at least once a minute. */
   private static final Duration INTERVAL = Duration.ofSeconds(50);
+
+  private static final String DENIED =
+      "This role must not read Cassandra's settings, so it cannot check that commitlog_sync keeps acknowledged writes. Run: GRANT SELECT ON KEYSPACE system_views TO <role>";
 
   private enum Sync {
     NOT_ASKED,
@@ -67,7 +71,7 @@ public final class CommitLogSyncCheck {
   }
 
   private void require(Durability found) {
-    Optional<String> problem = found.problem();
+    Optional<String> problem = found.isDenied() ? Optional.of(DENIED) : found.problem();
     if (problem.isPresent()) {
       throw new IllegalStateException(
           "%s. If this data may be lost, set %s = off instead; the command-line tool takes --no-require-commitlog-sync"
@@ -75,7 +79,7 @@ public final class CommitLogSyncCheck {
     }
     if (!found.unknown().isEmpty()) {
       LOG.warn(
-          "commitlog_sync is not checked on the Cassandra nodes {}: they do not answer, or this role lacks SELECT on the keyspace system_views",
+          "commitlog_sync is not checked on the Cassandra nodes {}: they do not answer",
           found.unknown());
     }
   }

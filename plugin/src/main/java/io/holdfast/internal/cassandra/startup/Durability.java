@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class Durability {
   /**
    * @param values in lower case; empty if the node could not be asked
+   * @param hasAnswered a node that has answered without values denies them to this role
    */
-  record Server(String address, @Nullable Version version, Map<String, String> values) {
+  record Server(
+      String address, @Nullable Version version, Map<String, String> values, boolean hasAnswered) {
     String mode() {
       return values.getOrDefault(UnsafeSetting.UNSYNCED_LOG.key, UNKNOWN);
     }
@@ -61,7 +63,7 @@ public final class Durability {
   private static Server server(ServerSettings answer, @Nullable Version version) {
     Map<String, String> values = new HashMap<>(answer.values());
     values.replaceAll((name, value) -> value.toLowerCase(Locale.ROOT));
-    return new Server(answer.address(), version, values);
+    return new Server(answer.address(), version, values, answer.isKnown());
   }
 
   /** The {@code commitlog_sync} by the node's address; {@code unknown} if it could not be asked. */
@@ -74,6 +76,11 @@ public final class Durability {
   /** The nodes that could not be asked. */
   List<String> unknown() {
     return servers.stream().filter(one -> one.mode().equals(UNKNOWN)).map(Server::address).toList();
+  }
+
+  /** Whether this role must not read a node's settings. */
+  boolean isDenied() {
+    return servers.stream().anyMatch(one -> one.hasAnswered() && one.mode().equals(UNKNOWN));
   }
 
   /** Whether a node is known to acknowledge writes before a sync, even a disposable one. */

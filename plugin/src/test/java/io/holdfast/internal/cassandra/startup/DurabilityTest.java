@@ -34,18 +34,19 @@ class DurabilityTest {
   void judgesEachSetting(
       String version, String name, String value, boolean isRefused, boolean evenIfDisposable) {
     Version parsed = Version.parse(version);
-    Server kept = new Server("a", parsed, Map.of(name, value));
+    Server kept = new Server("a", parsed, Map.of(name, value), true);
     assertThat(new Durability(List.of(kept)).problem().isPresent()).isEqualTo(isRefused);
     Server disposable =
-        new Server("a", parsed, Map.of(name, value, UnsafeSetting.DISPOSABLE, "true"));
+        new Server("a", parsed, Map.of(name, value, UnsafeSetting.DISPOSABLE, "true"), true);
     assertThat(new Durability(List.of(disposable)).problem().isPresent())
         .isEqualTo(evenIfDisposable);
   }
 
   @Test
   void namesEachUnsafeNodeAndNoOther() {
-    Server silent = new Server("d", null, Map.of());
+    Server silent = new Server("d", null, Map.of(), false);
     assertThat(new Durability(List.of(silent)).problem()).isEmpty();
+    assertThat(new Durability(List.of(silent)).isDenied()).isFalse();
 
     Durability all =
         new Durability(
@@ -55,6 +56,6 @@ class DurabilityTest {
   }
 
   private static Server node(String address, String mode) {
-    return new Server(address, Version.parse("5.0.9"), Map.of("commitlog_sync", mode));
+    return new Server(address, Version.parse("5.0.9"), Map.of("commitlog_sync", mode), true);
   }
 }
