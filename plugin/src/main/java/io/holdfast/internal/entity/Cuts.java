@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
+import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply.Info;
 import io.holdfast.internal.criteria.Truncation;
 
@@ -15,7 +16,7 @@ public record Cuts(Info stream, Truncation truncation) {
 
   /** A deletion also ends a truncation that has left no event. */
   public Truncation deleted(long to) {
-    return to >= stream.deletedTo() ? truncation.withTo(0) : truncation;
+    return to > stream.deletedTo() || to >= stream.version() ? truncation.withTo(0) : truncation;
   }
 
   /** An expiry truncates what the limits hide, so such a cut counts as theirs. */
@@ -23,6 +24,12 @@ public record Cuts(Info stream, Truncation truncation) {
     boolean mayBeHidden =
         stream.metadata().maxAge().isPresent() || to < KeptEvents.firstVersion(stream);
     return mayBeHidden ? expired(to) : cut(to, /* isTruncation= */ true);
+  }
+
+  /** Limits that are only set again keep their kind. */
+  Truncation limited(long to, StreamMetadata limits, long revision) {
+    boolean areAccepted = limits.equals(stream.metadata()) && !stream.limitsTruncate();
+    return new Truncation(expired(to).to(), areAccepted ? 0 : revision);
   }
 
   public Truncation expired(long to) {

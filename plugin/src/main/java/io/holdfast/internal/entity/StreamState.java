@@ -344,7 +344,7 @@ public final class StreamState {
         long to = firstKept() - 1;
         StreamProperties next = properties.with(set.metadata());
         yield new Effect(
-            to, Optional.of(next), new Truncation(cuts.expired(to).to(), next.metadataRevision()));
+            to, Optional.of(next), cuts.limited(to, set.metadata(), next.metadataRevision()));
       }
       case StreamChange.Close _ ->
           new Effect(deletedTo, Optional.of(properties.close()), truncation);

@@ -60,6 +60,22 @@ class CutsTest {
   }
 
   @Test
+  void itsLimitsKeepTheirKindWhenTheyAreSetAgain() {
+    StreamState stream = stream(0, FIVE, Truncation.NONE);
+    assertThat(truncatedTo(stream, new StreamChange.SetMetadata(FIVE))).isZero();
+    stream.change(stream.effectOfExpiry(6));
+    assertThat(truncatedTo(stream)).isZero();
+    assertThat(stream.info().limitsTruncate()).isFalse();
+  }
+
+  /** That build sends a truncation in the form of a deletion. */
+  @Test
+  void itsRepeatOfATruncationEndsNone() {
+    StreamState stream = stream(3, StreamMetadata.none(), new Truncation(3, 0));
+    assertThat(truncatedTo(stream, new StreamChange.DeleteBefore(4))).isEqualTo(3);
+  }
+
+  @Test
   void aLateRetryOfADeletionDoesNotEndALaterTruncation() {
     StreamState stream = stream(3, StreamMetadata.none(), Truncation.NONE);
     assertThat(truncatedTo(stream, new StreamChange.Truncate(6), new StreamChange.DeleteBefore(4)))
