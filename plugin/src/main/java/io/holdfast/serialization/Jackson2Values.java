@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -65,7 +66,8 @@ final class Jackson2Values extends SimpleModule {
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> plain) {
-      return checked(bean.getBeanClass(), plain);
+      Class<?> type = bean.getBeanClass(); // Jackson describes a Long as a long.
+      return checked(type.isPrimitive() && isJacksons(plain) ? plain.handledType() : type, plain);
     }
 
     @Override
@@ -95,8 +97,21 @@ final class Jackson2Values extends SimpleModule {
       return checked(type.getRawClass(), plain);
     }
 
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(
+        DeserializationConfig config, JavaType type, KeyDeserializer plain) {
+      return Conversion.ofKeys(type.getRawClass())
+          .filter(_ -> isJacksons(plain))
+          .<KeyDeserializer>map(to -> new ConvertingKeys(plain, to))
+          .orElse(plain);
+    }
+
+    private static boolean isJacksons(Object deserializer) {
+      return deserializer.getClass().getName().startsWith("com.fasterxml.jackson.");
+    }
+
     private static JsonDeserializer<?> checked(Class<?> type, JsonDeserializer<?> plain) {
-      if (!plain.getClass().getName().startsWith("com.fasterxml.jackson.")) {
+      if (!isJacksons(plain)) {
         return plain;
       } else if (Set.class.isAssignableFrom(type)) {
         return new WholeSet(plain);
@@ -126,7 +141,12 @@ final class Jackson2Values extends SimpleModule {
     public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
       if (!handledType().isArray()) {
         check(json);
-        return super.deserialize(json, context);
+        boolean isInteger = json.hasToken(JsonToken.VALUE_NUMBER_INT);
+        Object read = super.deserialize(json, context);
+        if (isInteger && Conversion.hasWrongUnit(read)) {
+          throw conversion.refusal(json.getText(), json.getParsingContext().pathAsPointer());
+        }
+        return read;
       }
       JsonParser elements =
           new JsonParserDelegate(json) {
@@ -165,6 +185,22 @@ final class Jackson2Values extends SimpleModule {
           && !conversion.keeps(token, json.getText())) {
         throw conversion.refusal(json.getText(), json.getParsingContext().pathAsPointer());
       }
+    }
+  }
+
+  private static final class ConvertingKeys extends KeyDeserializer {
+    private final KeyDeserializer plain;
+    private final Conversion conversion;
+
+    ConvertingKeys(KeyDeserializer plain, Conversion conversion) {
+      this.plain = plain;
+      this.conversion = conversion;
+    }
+
+    @Override
+    public Object deserializeKey(String key, DeserializationContext context) throws IOException {
+      conversion.requireKey(key);
+      return plain.deserializeKey(key, context);
     }
   }
 

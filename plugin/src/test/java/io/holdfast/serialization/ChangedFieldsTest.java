@@ -10,8 +10,10 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +65,24 @@ class ChangedFieldsTest {
     assertUnreadable(jackson, Billed.class, "{'by':{'amount':5,'tags':[],'@type':'card'}}", parts);
   }
 
+  record Money(long amount, String currency) {}
+
+  record Charged(long cents, Money fee, Map<String, Long> sums) {}
+
+  record Refunded(long amount, Paid first) {}
+
+  @ParameterizedTest
+  @EnumSource
+  void anotherFieldOfTheOldNameHidesNoRename(Serializers jackson) {
+    String fee = "'fee':{'amount':1,'currency':'EUR'},'sums':{'amount':2}";
+
+    assertUnreadable(jackson, Charged.class, "{'amount':500," + fee + "}", "[cents]");
+    assertUnreadable(
+        jackson, Refunded.class, "{'amount':1,'first':{'payee':'a','amount':5}}", "[cents]");
+    assertThat(read(jackson, Charged.class, "{'cents':7,'amount':500," + fee + "}").cents())
+        .isEqualTo(7);
+  }
+
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Noted(long cents, @Nullable String note) {}
 
@@ -107,6 +127,9 @@ class ChangedFieldsTest {
     public @Nullable LocalDate day;
     public @Nullable LocalTime time;
     public @Nullable Date date;
+    public @Nullable Instant at;
+    public @Nullable OffsetDateTime local;
+    public Map<Integer, String> towns = Map.of();
     public Set<String> tags = Set.of();
     public Set<Weighed> parcels = Set.of();
     public int[] wholes = {};
@@ -127,6 +150,11 @@ class ChangedFieldsTest {
             "'day':'2026-01-02T03:04:05Z'",
             "'time':'2026-01-02T03:04:05'",
             "'date':'2026-01-02T03:04:05.678901Z'",
+            "'at':1767225600000",
+            "'local':1767225600000",
+            "'day':20260101",
+            "'towns':{'01234':'a'}",
+            "'parcels':[{'kilos':1},{'kilos':1}]",
             "'tags':['a','a']",
             "'wholes':[1,null]",
             "'by':{'cents':12.99,'@type':'card'}",
@@ -137,6 +165,11 @@ class ChangedFieldsTest {
     for (String lossless :
         List.of(
             "'boxed':null",
+            "'boxed':''",
+            "'at':1767225600",
+            "'at':'+1000000000-12-31T23:59:59.999999999Z'",
+            "'date':1767225600000",
+            "'towns':{'1234':'a','-1':'b'}",
             "'whole':'1234'",
             "'flag':1",
             "'optional':1.0",

@@ -90,7 +90,7 @@ record SnapshotChecks(
     String remedy =
         newer >= deletedTo
             ? "Let it load its snapshot at %s".formatted(newer)
-            : "After a restore, stop the nodes, and load the tables snapshots and snapshot_chunks from a later backup";
+            : "After a restore, stop the nodes, and load the tables snapshots and snapshot_chunks from a later backup. For a fresh start, call Cleanup.deleteAllSnapshots";
     return new IllegalStateException(
         "actor '%s' needs its events from %s on, but they are deleted up to %s, so its state would lack them. %s. To recover without these events, add the id to %s"
             .formatted(id, coveredTo + 1, deletedTo, remedy, settings.acceptedIdsPath()));

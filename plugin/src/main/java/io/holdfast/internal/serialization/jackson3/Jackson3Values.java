@@ -18,6 +18,7 @@ import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
@@ -101,8 +102,21 @@ final class Jackson3Values extends SimpleModule {
       return checked(type.getRawClass(), plain);
     }
 
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(
+        DeserializationConfig config, JavaType type, KeyDeserializer plain) {
+      return Conversion.ofKeys(type.getRawClass())
+          .filter(_ -> isJacksons(plain))
+          .<KeyDeserializer>map(to -> new ConvertingKeys(plain, to))
+          .orElse(plain);
+    }
+
+    private static boolean isJacksons(Object deserializer) {
+      return deserializer.getClass().getName().startsWith("tools.jackson.");
+    }
+
     private static ValueDeserializer<?> checked(Class<?> type, ValueDeserializer<?> plain) {
-      if (!plain.getClass().getName().startsWith("tools.jackson.")) {
+      if (!isJacksons(plain)) {
         return plain;
       } else if (Set.class.isAssignableFrom(type)) {
         return new WholeSet(plain);
@@ -130,7 +144,12 @@ final class Jackson3Values extends SimpleModule {
     public Object deserialize(JsonParser json, DeserializationContext context) {
       if (!handledType().isArray()) {
         check(json);
-        return super.deserialize(json, context);
+        boolean isInteger = json.hasToken(JsonToken.VALUE_NUMBER_INT);
+        Object read = super.deserialize(json, context);
+        if (isInteger && Conversion.hasWrongUnit(read)) {
+          throw conversion.refusal(json.getString(), json.streamReadContext().pathAsPointer());
+        }
+        return read;
       }
       JsonParser elements =
           new JsonParserDelegate(json) {
@@ -168,6 +187,22 @@ final class Jackson3Values extends SimpleModule {
           && !conversion.keeps(token, json.getString())) {
         throw conversion.refusal(json.getString(), json.streamReadContext().pathAsPointer());
       }
+    }
+  }
+
+  private static final class ConvertingKeys extends KeyDeserializer {
+    private final KeyDeserializer plain;
+    private final Conversion conversion;
+
+    ConvertingKeys(KeyDeserializer plain, Conversion conversion) {
+      this.plain = plain;
+      this.conversion = conversion;
+    }
+
+    @Override
+    public Object deserializeKey(String key, DeserializationContext context) {
+      conversion.requireKey(key);
+      return plain.deserializeKey(key, context);
     }
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.serialization.json;
 
+import static java.time.temporal.ChronoField.INSTANT_SECONDS;
 import static java.util.Map.entry;
 
 import io.holdfast.internal.serialization.ObjectFields;
@@ -8,8 +9,12 @@ import io.holdfast.serialization.SerializationException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Timestamp;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.time.temporal.Temporal;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.Map;
@@ -49,6 +54,7 @@ public record Conversion(Class<?> type, Target target) {
     BOOLEAN,
     DAY,
     TIME_OF_DAY,
+    INSTANT,
     MILLISECONDS
   }
 
@@ -76,6 +82,9 @@ public record Conversion(Class<?> type, Target target) {
           entry(Boolean.class, Target.BOOLEAN),
           entry(LocalDate.class, Target.DAY),
           entry(LocalTime.class, Target.TIME_OF_DAY),
+          entry(Instant.class, Target.INSTANT),
+          entry(OffsetDateTime.class, Target.INSTANT),
+          entry(ZonedDateTime.class, Target.INSTANT),
           entry(Date.class, Target.MILLISECONDS),
           entry(Timestamp.class, Target.MILLISECONDS),
           entry(Calendar.class, Target.MILLISECONDS));
@@ -89,6 +98,12 @@ public record Conversion(Class<?> type, Target target) {
   private static final Pattern BELOW_MILLISECONDS =
       Pattern.compile(":\\d\\d\\.(?!000)\\d{3}(?!0+\\D)\\d{3,6}[Z+-]");
 
+  /** Milliseconds since 1973 give a later year if they are taken for seconds. */
+  private static final long MAX_SECONDS = 100_000_000_000L;
+
+  /** A number such as 20260101 is later than the year 9999 if it is taken for days since 1970. */
+  private static final long MAX_DAYS = 3_000_000;
+
   private static final int FLOAT_DIGITS = 6;
   private static final int DOUBLE_DIGITS = 15;
 
@@ -101,7 +116,33 @@ public record Conversion(Class<?> type, Target target) {
 
   /** Whether a value must pass {@link #keeps}. Jackson refuses an integer that overflows. */
   public boolean mayChange(Token token) {
-    return token != Token.INTEGER || (target != Target.INTEGER && target != Target.BIG_INTEGER);
+    return switch (target) {
+      case INTEGER, BIG_INTEGER -> token != Token.INTEGER;
+      case INSTANT -> false;
+      default -> true;
+    };
+  }
+
+  /** Whether a stored integer has become a time thousands of years away, by a wrong unit. */
+  public static boolean hasWrongUnit(@Nullable Object read) {
+    return switch (read) {
+      case LocalDate day -> Math.abs(day.toEpochDay()) >= MAX_DAYS;
+      case Temporal time when time.isSupported(INSTANT_SECONDS) ->
+          Math.abs(time.getLong(INSTANT_SECONDS)) >= MAX_SECONDS;
+      case null, default -> false;
+    };
+  }
+
+  /** The conversion of a map's keys to a class; empty if exact. */
+  public static Optional<Conversion> ofKeys(Class<?> type) {
+    return to(type).filter(_ -> Number.class.isAssignableFrom(type));
+  }
+
+  /** Refuses a key that this conversion changes. */
+  public void requireKey(String key) {
+    if (!keeps(Token.STRING, key)) {
+      throw refusal(key, "a map's key");
+    }
   }
 
   /** Whether a value is read as it is stored. It passes, too, if Jackson is going to refuse it. */
@@ -120,6 +161,7 @@ public record Conversion(Class<?> type, Target target) {
         case BOOLEAN -> token != Token.INTEGER || text.equals("0") || text.equals("1");
         case DAY -> text.indexOf('T') < 0 || !AFTER_MIDNIGHT.matcher(text).find();
         case TIME_OF_DAY -> text.indexOf('T') < 0 || !WITH_DAY.matcher(text).find();
+        case INSTANT -> true;
         case MILLISECONDS -> !BELOW_MILLISECONDS.matcher(text).find();
       };
     } catch (NumberFormatException noNumber) {
@@ -171,14 +213,15 @@ public record Conversion(Class<?> type, Target target) {
 
   /**
    * Refuses a set that has dropped a repeated element. Objects of the application's classes may
-   * become equal, because their classes may lose a field.
+   * become equal if their classes have lost a field.
    */
   public static void requireAllElements(@Nullable Object read, int storedElements) {
     if (read instanceof Set<?> set
         && set.size() < storedElements
-        && set.stream()
-            .filter(Objects::nonNull)
-            .anyMatch(one -> one instanceof Enum<?> || ObjectFields.isJdk(one.getClass()))) {
+        && (!RenamedFields.mayHaveIgnoredAny()
+            || set.stream()
+                .filter(Objects::nonNull)
+                .anyMatch(one -> one instanceof Enum<?> || ObjectFields.isJdk(one.getClass())))) {
       throw SerializationException.withSummary(
           "a set would keep only %s of %s elements; make the field a list, or convert stored events with an upcaster"
               .formatted(set.size(), storedElements));

@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.serialization.json;
 
+import static java.util.function.BinaryOperator.minBy;
+import static java.util.stream.Collectors.toMap;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.holdfast.internal.serialization.StoredJson;
 import io.holdfast.serialization.SerializationException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -33,9 +39,50 @@ public final class RenamedFields {
    * @param read the aliases of each property that the class reads, by its name
    * @param written includes those that the class only computes, such as that of {@code isEmpty()}
    */
-  public record Fields(Class<?> type, Map<String, List<String>> read, Set<String> written) {}
+  public record Fields(Class<?> type, Map<String, List<String>> read, Set<String> written) {
+    private List<String> absentIn(JsonNode stored) {
+      return read.entrySet().stream()
+          .filter(one -> !stored.has(one.getKey()) && one.getValue().stream().noneMatch(stored::has))
+          .map(Map.Entry::getKey)
+          .toList();
+    }
+  }
 
   private record Unknown(Class<?> type, String name) {}
+
+  /**
+   * A stored object that may be the one with an unknown field.
+   *
+   * @param absent the fields of the class that it does not have
+   * @param again the same object as this build writes it
+   */
+  private record Holder(Unknown field, List<String> absent, JsonNode again) {
+    static final Comparator<Holder> BY_FIT =
+        Comparator.<Holder>comparingInt(one -> one.absent.size())
+            .thenComparingInt(one -> -one.missing().size());
+
+    boolean lacksFields() {
+      return !absent.isEmpty();
+    }
+
+    /** A field is not missing if this build would not have written it either. */
+    List<String> missing() {
+      return again.isObject() && !SUSPICIOUS.isBound()
+          ? absent.stream().filter(again::has).toList()
+          : absent;
+    }
+
+    /** A stored name may be the key of a map, and so personal data. The summary leaves it out. */
+    void requireAllFields() {
+      if (!missing().isEmpty()) {
+        throw SerializationException.withSummary(
+            "%s ignores a stored field, and finds no value for %s. If the field was renamed, add @JsonAlias or an upcaster. If it was removed, name it in @JsonIgnoreProperties"
+                .formatted(field.type().getName(), missing()),
+            "the stored field is '%s'".formatted(field.name()),
+            null);
+      }
+    }
+  }
 
   /** One way to read a payload. */
   public interface Read {
@@ -75,20 +122,20 @@ public final class RenamedFields {
     Object payload = ScopedValue.where(READ, read).call(asObject::get);
     if (!read.ignoredBy.isEmpty()) {
       JsonNode stored = (JsonNode) asTree.get();
-      if (!read.renamed(stored, MissingNode.getInstance()).isEmpty()) {
-        read.renamed(stored, writtenAgain(objects, payload)).forEach(RenamedFields::refuse);
+      if (read.holders(stored, MissingNode.getInstance()).anyMatch(Holder::lacksFields)) {
+        // Jackson does not say which object had the unknown field, so the best fit counts.
+        read.holders(stored, writtenAgain(objects, payload))
+            .collect(toMap(Holder::field, one -> one, minBy(Holder.BY_FIT), LinkedHashMap::new))
+            .values()
+            .forEach(Holder::requireAllFields);
       }
     }
     return payload;
   }
 
-  /** A stored name may be the key of a map, and so personal data. The summary leaves it out. */
-  private static void refuse(Unknown field, List<String> missing) {
-    throw SerializationException.withSummary(
-        "%s ignores a stored field, and finds no value for %s. If the field was renamed, add @JsonAlias or an upcaster. If it was removed, name it in @JsonIgnoreProperties"
-            .formatted(field.type().getName(), missing),
-        "the stored field is '%s'".formatted(field.name()),
-        null);
+  /** Whether this thread's read has ignored a stored value so far, or may have. */
+  static boolean mayHaveIgnoredAny() {
+    return !READ.isBound() || !READ.get().ignoredBy.isEmpty();
   }
 
   private static JsonNode writtenAgain(JsonBinding objects, Object payload) {
@@ -100,45 +147,25 @@ public final class RenamedFields {
     }
   }
 
-  /** The missing fields beside each unknown one, if there are any. */
-  private Map<Unknown, List<String>> renamed(JsonNode stored, JsonNode again) {
-    Map<Unknown, List<String>> found = new LinkedHashMap<>();
+  /** The objects that have an unknown field, unless this build writes it there, too. */
+  private Stream<Holder> holders(JsonNode stored, JsonNode again) {
+    Stream.Builder<Holder> found = Stream.builder();
     collect(stored, again, found);
-    found.values().removeIf(List::isEmpty);
-    return found;
+    return found.build();
   }
 
-  /** Jackson does not say which object had the unknown field, so the best fit counts. */
-  private void collect(JsonNode stored, JsonNode again, Map<Unknown, List<String>> found) {
+  private void collect(JsonNode stored, JsonNode again, Consumer<Holder> found) {
     for (int i = 0; stored.isArray() && i < stored.size(); i++) {
       collect(stored.get(i), again.path(i), found);
     }
     for (Map.Entry<String, JsonNode> field : stored.properties()) {
       String name = field.getKey();
-      for (Fields fields : ignoredBy.getOrDefault(name, List.of())) {
-        if (!field.getValue().isNull()) {
-          found.merge(
-              new Unknown(fields.type(), name),
-              again.has(name) ? List.of() : missing(fields, stored, again),
-              (one, other) -> other.size() < one.size() ? other : one);
+      if (!field.getValue().isNull() && !again.has(name)) {
+        for (Fields fields : ignoredBy.getOrDefault(name, List.of())) {
+          found.accept(new Holder(new Unknown(fields.type(), name), fields.absentIn(stored), again));
         }
       }
       collect(field.getValue(), again.path(name), found);
     }
-  }
-
-  /** A field is not missing if this build would not have written it either. */
-  private static List<String> missing(Fields fields, JsonNode stored, JsonNode again) {
-    List<String> missing = new ArrayList<>();
-    fields
-        .read()
-        .forEach((name, aliases) -> {
-          if (!stored.has(name)
-              && aliases.stream().noneMatch(stored::has)
-              && (again.has(name) || !again.isObject() || SUSPICIOUS.isBound())) {
-            missing.add(name);
-          }
-        });
-    return missing;
   }
 }
