@@ -85,7 +85,8 @@ public final class QueryTypes {
    * change it.
    *
    * @param payloadType the class that the handler takes
-   * @throws IllegalArgumentException if a class is unknown
+   * @throws IllegalArgumentException if a class is unknown, or a type that a typed handler could
+   *     only fail at. Another handler may take a type without a class as it is stored
    */
   public static FeedFilter ofSubscription(
       String name, FeedFilter filter, EventStore store, Class<?> payloadType) {
@@ -103,6 +104,11 @@ public final class QueryTypes {
     }
     for (String type : types) {
       if (serializer.isPresent() && isUnsuitable(type, serializer.get(), payloadType)) {
+        if (payloadType != Object.class && isUnknown(type, serializer.get())) {
+          throw new IllegalArgumentException(
+              "subscription '%s' selects the event type '%s', which has neither a class nor an upcaster, so its handler of %s would get none of these events; pass the class to FeedFilter.eventType, or remove the type from the filter"
+                  .formatted(name, type, payloadType.getName()));
+        }
         LOG.warn(
             "Subscription '{}' selects the event type '{}', for which the serializer has no class that the handler takes. If the type was renamed, the subscription misses its events; pass the class to FeedFilter.eventType",
             name,

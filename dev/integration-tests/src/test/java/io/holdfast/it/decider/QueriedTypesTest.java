@@ -6,6 +6,7 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -266,6 +267,24 @@ class QueriedTypesTest extends OnBothStores {
       get(subscription.stop());
       assertThat(log.containing(unique)).singleElement().asString().contains("'Opened'");
     }
+  }
+
+  @Test
+  void aTypedSubscriptionIsRefusedForATypeThatItCouldNeverHandle() {
+    EventStore store = storeWith(renaming("StudentEnrolled"));
+    var seminars = store.streams("Seminar", StudentEnrolled.class);
+    assertThatThrownBy(() ->
+            DurableSubscription.named(unique)
+                .filter(FeedFilter.all().eventType("StudentEnrolled", "Enroled"))
+                .start(seminars, event -> completedFuture(event)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll(unique, "'Enroled'", "FeedFilter.eventType");
+
+    DurableSubscription formerAndOtherTypes =
+        DurableSubscription.named(unique)
+            .filter(FeedFilter.all().eventType("Enrolled", "CourseOpened"))
+            .start(seminars, event -> completedFuture(event));
+    get(get(formerAndOtherTypes.started()).stop());
   }
 
   @Test
