@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.holdfast.eventstore.ActorEvents;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
@@ -39,6 +41,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -191,14 +194,17 @@ class StreamExpiryTest {
     await(billing.stop());
     append("Ticket|unread", 10, 10, 10);
     await(store.append(AppendEventInput.of("Ticket|other", "Viewed", "text")));
+    append("Ticket|recent", 0);
     List<String> ids = List.of("Ticket|parked", "Ticket|unread", "Ticket|done", "Ticket|other");
 
     assertThat(await(DurableSubscription.needing(cluster.node(0).system(), store, ids)))
         .containsOnly(
             entry("Ticket|parked", Set.of("billing")), entry("Ticket|unread", Set.of("billing")));
     StreamExpiry tickets = expiry(store).deletingIdle("Ticket", WEEK);
-    await(tickets.sparingUnhandled().maxStreamsPerSecond(1_000).run());
+    ExpiryProgress done = await(tickets.maxStreamsPerSecond(1_000).run());
+    assertThat(done.sparedFor()).containsOnly(entry("billing", 2L));
     assertThat(ids).map(this::rows).containsExactly(1L, 3L, 0L, 0L);
+    await(DurableSubscription.delete(store, "billing"));
     await(tickets.run());
     assertThat(ids).map(this::rows).containsOnly(0L);
   }
@@ -218,12 +224,51 @@ class StreamExpiryTest {
                 .started());
     await(rebuild.stop());
     daysAgo = 0;
-    StreamExpiry tours = expiry(store).deletingIdle("Tour", WEEK).sparingUnhandled();
+    StreamExpiry tours = expiry(store).deletingIdle("Tour", WEEK);
     await(tours.run());
     assertThat(List.of("Tour|idle", "Tour-limited")).map(this::rows).containsOnly(1L);
     await(DurableSubscription.delete(store, "rebuild"));
     await(tours.run());
     assertThat(List.of("Tour|idle", "Tour-limited")).map(this::rows).containsOnly(0L);
+  }
+
+  @Test
+  void aRunningSubscriptionHoldsNoStreamWhoseEventsItNeverGets() {
+    await(
+        DurableSubscription.named("actors")
+            .start(ActorEvents.of(cluster.node(0).system()).store(), event -> completedFuture(event))
+            .started());
+    append("Note|1", 10);
+    try {
+      StreamExpiry notes = expiry(store).deletingIdle("Note", WEEK);
+      Awaitility.await().until(() -> await(notes.run()).idleStreams() == 1);
+      assertThat(rows("Note|1")).isZero();
+    } finally {
+      await(DurableSubscription.delete(store, "actors"));
+    }
+  }
+
+  @Test
+  void runsWithTheFeedOff() {
+    try (TestCluster unfed =
+        TestCluster.start(
+            CASSANDRA,
+            KEYSPACES.empty(),
+            1,
+            "holdfast.journal.feed = off",
+            builder -> builder.clock(() -> Instant.now().minus(WEEK.multipliedBy(2))))) {
+      EventStore other = unfed.store(0);
+      await(other.append(AppendEventInput.of("Cart|1", "Noted", "text")));
+      Stages.failure(
+          DurableSubscription.named("refused")
+              .start(other, event -> completedFuture(event))
+              .started(),
+          RejectedException.class);
+
+      await(StreamExpiry.of(unfed.node(0).system(), other).deletingIdle("Cart", WEEK).run());
+
+      assertThat(await(other.streamExists("Cart|1"))).isFalse();
+    }
   }
 
   @Test
@@ -235,7 +280,7 @@ class StreamExpiryTest {
     UniqueKeys emails = await(UniqueKeys.open(keys, "Email", SECRET, email -> email));
     append("Account|1", 10);
     await(emails.claim("ada@example.com", "1").commit());
-    await(expiry(store).deletingIdle("Account", WEEK).sparingUnhandled().run());
+    await(expiry(store).deletingIdle("Account", WEEK).run());
 
     String owner = await(emails.ownerOf("ada@example.com")).orElseThrow();
     assertThat(await(store.streamExists("Account|" + owner))).isFalse();

@@ -28,7 +28,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "expire",
     description =
-        "Permanently deletes the events beyond maxAge and maxCount in all streams, and on request the idle streams of one entity type. Lists them first, and skips each stream that changes afterwards.")
+        "Permanently deletes the events beyond maxAge and maxCount in all streams, and on request the idle streams of one entity type. Spares each stream in which a subscription has an unhandled or a parked event. Lists the others first, and skips each that changes afterwards.")
 final class ExpireCommand extends KeyspaceCommand {
   @Option(
       names = "--entity-type",
@@ -42,11 +42,6 @@ final class ExpireCommand extends KeyspaceCommand {
       converter = IdleTime.class,
       description = "The least age of an idle stream's events, such as 90d, 12h or 30s.")
   private @Nullable Duration idleFor;
-
-  @Option(
-      names = "--spare-unhandled",
-      description = "Keeps each stream in which a subscription has an unhandled or a parked event.")
-  private boolean spares;
 
   @Option(names = "--dry-run", description = "Only lists what it would delete, and writes nothing.")
   private boolean dryRun;
@@ -133,8 +128,7 @@ final class ExpireCommand extends KeyspaceCommand {
     ExpiryPlan plan = new ExpiryPlan(share, limit, this::tell);
     plan.scan(keyspace, this::withOptions);
     announce(plan, share);
-    List<Deletion> deletions =
-        plan.deletions().stream().filter(one -> !spares || plan.neededBy(one).isEmpty()).toList();
+    List<Deletion> deletions = plan.deletions();
     ExpiryProgress made =
         dryRun || deletions.isEmpty() ? sumsOf(deletions) : delete(keyspace, deletions);
     Result result =
@@ -146,8 +140,8 @@ final class ExpireCommand extends KeyspaceCommand {
             made.events(),
             deletions.size() - made.expiredStreams() - made.idleStreams(),
             plan.sums().failed(),
-            /* spared= */ plan.deletions().size() - deletions.size(),
-            plan.neededStreams(),
+            plan.spared().spared(),
+            plan.spared().sparedFor(),
             plan.continueAfter());
     print(result, result::print);
     return result.failed() == 0 ? ExitCode.FINE : ExitCode.FAILED;
@@ -155,15 +149,13 @@ final class ExpireCommand extends KeyspaceCommand {
 
   private void announce(ExpiryPlan plan, @Nullable IdleShare share) {
     for (Deletion one : plan.deletions()) {
-      String names = String.join(", ", plan.neededBy(one));
       tell(
-          "%s: versions %s to %s (%s)%s"
+          "%s: versions %s to %s (%s)"
               .formatted(
                   one.streamId(),
                   one.fromVersion(),
                   one.toVersion(),
-                  one.isIdle() ? "idle" : "expired",
-                  names.isEmpty() ? "" : (spares ? ", spared for " : ", needed by ") + names));
+                  one.isIdle() ? "idle" : "expired"));
     }
     if (share != null) {
       tell(share.describe());
@@ -173,16 +165,12 @@ final class ExpireCommand extends KeyspaceCommand {
       tell(
           "If idle streams hold unique keys, these stay taken. Free them with UniqueKeys.release (docs/guide/unique-keys.md).");
     }
-    plan.neededStreams()
+    plan.spared()
+        .sparedFor()
         .forEach((name, streams) ->
             tell(
-                "Subscription '%s' has unhandled or parked events in %s%s."
-                    .formatted(
-                        name,
-                        Plural.of(streams, "stream"),
-                        spares
-                            ? ""
-                            : ", and would miss them. Add --spare-unhandled to keep them")));
+                "Subscription '%s' has unhandled or parked events in %s. To free them, let it catch up and replay or drop its parked events, or delete it."
+                    .formatted(name, Plural.of(streams, "stream"))));
   }
 
   private static ExpiryProgress sumsOf(List<Deletion> deletions) {

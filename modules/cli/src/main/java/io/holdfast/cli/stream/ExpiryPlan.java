@@ -2,8 +2,6 @@
 package io.holdfast.cli.stream;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.stream.Collectors.counting;
-import static java.util.stream.Collectors.groupingBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -22,6 +20,7 @@ import io.holdfast.workflows.expiry.ExpiryFinding;
 import io.holdfast.workflows.expiry.ExpiryFinding.Deletion;
 import io.holdfast.workflows.expiry.ExpiryFinding.Failed;
 import io.holdfast.workflows.expiry.ExpiryFinding.Kept;
+import io.holdfast.workflows.expiry.ExpiryFinding.Spared;
 import io.holdfast.workflows.expiry.ExpiryProgress;
 import io.holdfast.workflows.expiry.StreamExpiry;
 import java.time.Duration;
@@ -30,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -53,7 +51,8 @@ final class ExpiryPlan {
   private final Consumer<String> tell;
   private final List<Deletion> deletions = new ArrayList<>();
   private ExpiryProgress sums = ExpiryProgress.NONE;
-  private Map<String, Set<String>> needed = Map.of();
+  private ExpiryProgress spared = ExpiryProgress.NONE;
+  private boolean isAtLimit;
   private long toldNanos = System.nanoTime();
 
   ExpiryPlan(@Nullable IdleShare share, int limit, Consumer<String> tell) {
@@ -90,9 +89,12 @@ final class ExpiryPlan {
               .takeWhile(this::add)
               .runWith(Sink.ignore(), system),
           LONGEST_SCAN);
-      // This follows the scan, so it covers every event that is to be deleted.
+      // A stream may have got events between the scan's look at the subscriptions and its read.
       List<String> ids = deletions.stream().map(Deletion::streamId).toList();
-      needed = Operations.get(DurableSubscription.needing(Adapter.toTyped(system), store, ids));
+      Map<String, Set<String>> needed =
+          Operations.get(DurableSubscription.needing(Adapter.toTyped(system), store, ids));
+      deletions.removeIf(deletion -> needed.containsKey(deletion.streamId()));
+      needed.forEach((id, names) -> spare(new Spared(id, names)));
     } finally {
       system.terminate();
       Answers.get(system.getWhenTerminated());
@@ -123,6 +125,8 @@ final class ExpiryPlan {
     sums = sums.plus(finding);
     if (finding instanceof Deletion deletion) {
       deletions.add(deletion);
+    } else if (finding instanceof Spared stream) {
+      spare(stream);
     } else if (finding instanceof Failed failed) {
       tell.accept(
           "Stream '%s' is left out: %s".formatted(failed.streamId(), failed.cause().getMessage()));
@@ -139,7 +143,14 @@ final class ExpiryPlan {
                   finding.streamId(),
                   Plural.of(sums.events(), "event")));
     }
-    return deletions.size() < limit;
+    isAtLimit = deletions.size() >= limit;
+    return !isAtLimit;
+  }
+
+  private void spare(Spared stream) {
+    spared = spared.plus(stream);
+    tell.accept(
+        "%s: spared for %s".formatted(stream.streamId(), String.join(", ", stream.subscriptions())));
   }
 
   List<Deletion> deletions() {
@@ -152,18 +163,11 @@ final class ExpiryPlan {
 
   /** Null if the scan has reached the last id. */
   @Nullable String continueAfter() {
-    return deletions.size() < limit ? null : sums.lastId().orElseThrow();
+    return isAtLimit ? sums.lastId().orElseThrow() : null;
   }
 
-  /** The subscriptions that have unhandled or parked events in a stream. */
-  Set<String> neededBy(Deletion deletion) {
-    return needed.getOrDefault(deletion.streamId(), Set.of());
-  }
-
-  /** The number of planned streams that each subscription needs, by its name. */
-  Map<String, Long> neededStreams() {
-    return needed.values().stream()
-        .flatMap(Set::stream)
-        .collect(groupingBy(name -> name, TreeMap::new, counting()));
+  /** The sums of the streams in which subscriptions have unhandled or parked events. */
+  ExpiryProgress spared() {
+    return spared;
   }
 }

@@ -201,22 +201,21 @@ class ExpireTest {
     String options = "--entity-type Ticket --idle-for 1s --yes";
 
     Result dry = tool.run(expire(options + " --dry-run"));
+    assertThat(dry.out()).startsWith("Would delete 2 events");
     assertThat(dry.err())
         .contains(
-            "Ticket|parked: versions 1 to 1 (idle), needed by billing",
-            "Ticket|unread: versions 1 to 3 (idle), needed by billing",
-            "Subscription 'billing' has unhandled or parked events in 2 streams",
-            "--spare-unhandled")
+            "Ticket|parked: spared for billing",
+            "Ticket|unread: spared for billing",
+            "Subscription 'billing' has unhandled or parked events in 2 streams")
         .doesNotContain("refunds");
-    assertThat(dry.out()).startsWith("Would delete 6 events");
 
-    Result done = tool.run(expire(options + " --spare-unhandled"));
+    Result done = tool.run(expire(options));
     assertThat(done.out()).as(done.err()).contains("Deleted 2 events", "Spared 2 streams");
     assertThat(ids).map(this::rows).containsExactly(1L, 3L, 0L);
 
     await(refunds.stop());
     await(DurableSubscription.delete(node.store(), "billing"));
-    tool.run(expire(options + " --spare-unhandled"));
+    tool.run(expire(options));
     assertThat(ids).map(this::rows).containsOnly(0L);
   }
 
@@ -235,7 +234,7 @@ class ExpireTest {
     log.start();
     root.addAppender(log);
     try {
-      Result done = tool.run(expire("--entity-type Visit --idle-for 1s --yes --spare-unhandled"));
+      Result done = tool.run(expire("--entity-type Visit --idle-for 1s --yes"));
       assertThat(done.out()).as(done.err()).contains("Spared 1 stream");
     } finally {
       root.detachAppender(log);

@@ -2,13 +2,21 @@
 package io.holdfast.workflows.expiry;
 
 import io.holdfast.eventstore.StreamInfo;
+import java.util.Set;
 
 /** The result of a {@link StreamExpiry} for one id. */
 public sealed interface ExpiryFinding {
   String streamId();
 
-  /** The stream has nothing to delete, is spared, or was used before its deletion. */
+  /** The stream has nothing to delete, or was used before its deletion. */
   record Kept(String streamId) implements ExpiryFinding {}
+
+  /**
+   * The stream is idle or has limits, but stays as it is.
+   *
+   * @param subscriptions those with unhandled or parked events in it, in alphabetical order
+   */
+  record Spared(String streamId, Set<String> subscriptions) implements ExpiryFinding {}
 
   /**
    * The id has the idle type, but events of a persistent actor. Only {@link

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows.expiry;
 
+import io.holdfast.workflows.expiry.ExpiryFinding.Deletion;
+import io.holdfast.workflows.expiry.ExpiryFinding.Failed;
+import io.holdfast.workflows.expiry.ExpiryFinding.Spared;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The sums of a {@link StreamExpiry} so far.
@@ -11,6 +17,8 @@ import java.util.Optional;
  * @param idleStreams the streams that lose all events because they are idle
  * @param events the events that both kinds lose
  * @param failed the streams that could not be read or changed; a later run tries them again
+ * @param spared the streams that stay because subscriptions have unhandled or parked events there
+ * @param sparedFor how many of these each subscription needs, by its name
  * @param lastId resumes the run, with {@link StreamExpiry#after}; empty before the first id
  */
 public record ExpiryProgress(
@@ -19,23 +27,28 @@ public record ExpiryProgress(
     long idleStreams,
     long events,
     long failed,
+    long spared,
+    Map<String, Long> sparedFor,
     Optional<String> lastId) {
-  public static final ExpiryProgress NONE = new ExpiryProgress(0, 0, 0, 0, 0, Optional.empty());
+  public static final ExpiryProgress NONE =
+      new ExpiryProgress(0, 0, 0, 0, 0, 0, Map.of(), Optional.empty());
 
   /** The sums with one more id. */
   public ExpiryProgress plus(ExpiryFinding finding) {
-    Optional<String> id = Optional.of(finding.streamId());
-    if (finding instanceof ExpiryFinding.Deletion deletion) {
-      int idle = deletion.isIdle() ? 1 : 0;
-      return new ExpiryProgress(
-          checked + 1,
-          expiredStreams + 1 - idle,
-          idleStreams + idle,
-          events + deletion.events(),
-          failed,
-          id);
-    }
-    long failures = failed + (finding instanceof ExpiryFinding.Failed ? 1 : 0);
-    return new ExpiryProgress(checked + 1, expiredStreams, idleStreams, events, failures, id);
+    return new ExpiryProgress(
+        checked + 1,
+        expiredStreams + (finding instanceof Deletion deletion && !deletion.isIdle() ? 1 : 0),
+        idleStreams + (finding instanceof Deletion deletion && deletion.isIdle() ? 1 : 0),
+        events + (finding instanceof Deletion deletion ? deletion.events() : 0),
+        failed + (finding instanceof Failed ? 1 : 0),
+        spared + (finding instanceof Spared ? 1 : 0),
+        finding instanceof Spared stream ? sparedForWith(stream) : sparedFor,
+        Optional.of(finding.streamId()));
+  }
+
+  private Map<String, Long> sparedForWith(Spared stream) {
+    Map<String, Long> counts = new TreeMap<>(sparedFor);
+    stream.subscriptions().forEach(name -> counts.merge(name, 1L, Long::sum));
+    return Collections.unmodifiableMap(counts);
   }
 }

@@ -17,6 +17,7 @@ import io.holdfast.workflows.expiry.ExpiryFinding.Deletion;
 import io.holdfast.workflows.expiry.ExpiryFinding.Failed;
 import io.holdfast.workflows.expiry.ExpiryFinding.Kept;
 import io.holdfast.workflows.expiry.ExpiryFinding.OfActor;
+import io.holdfast.workflows.expiry.ExpiryFinding.Spared;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -40,7 +41,20 @@ record ExpirySteps(
     HoldfastReadJournal journal,
     Optional<IdleRule> idle,
     Instant now) {
-  CompletionStage<ExpiryFinding> inspect(String id) {
+  CompletionStage<ExpiryFinding> inspect(Candidates.Id listed) {
+    String id = listed.stream().streamId();
+    if (!listed.isCandidate()) {
+      return completedFuture(new Kept(id));
+    } else if (listed.neededBy().isEmpty()) {
+      return read(id);
+    }
+    ExpiryFinding spared = new Spared(id, listed.neededBy());
+    return listed.stream().hasLimits()
+        ? completedFuture(spared) // A read would make it delete the events beyond them.
+        : read(id).thenApply(finding -> finding instanceof Deletion ? spared : finding);
+  }
+
+  private CompletionStage<ExpiryFinding> read(String id) {
     return completedFuture(id)
         .thenCompose(any -> firstIn(id, 1, Long.MAX_VALUE))
         .thenCompose(

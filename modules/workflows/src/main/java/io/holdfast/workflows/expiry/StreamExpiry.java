@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * Permanently deletes the events beyond {@code maxAge} and {@code maxCount} in all streams, and on
  * request the idle streams of one entity type. Immutable and thread-safe.
  *
- * <p>A subscription that is behind never gets the deleted events, unless the expiry is {@link
- * #sparingUnhandled}. Versions, limits, closed flags and unique keys stay, and so do the events of
+ * <p>It spares each stream in which a durable subscription has an unhandled or a parked event, as
+ * {@link DurableSubscription#needing} finds them. A stream in use still deletes the events beyond
+ * its own limits. Versions, limits, closed flags and unique keys stay, and so do the events of
  * persistent actors. Runs may overlap and be repeated.
  */
 public final class StreamExpiry {
@@ -41,21 +42,18 @@ public final class StreamExpiry {
   private final Optional<IdleRule> idle;
   private final int rate;
   private final Optional<String> afterId;
-  private final boolean spares;
 
   private StreamExpiry(
       ActorSystem<?> system,
       EventStore store,
       Optional<IdleRule> idle,
       int rate,
-      Optional<String> afterId,
-      boolean spares) {
+      Optional<String> afterId) {
     this.system = system;
     this.store = store;
     this.idle = idle;
     this.rate = rate;
     this.afterId = afterId;
-    this.spares = spares;
   }
 
   /**
@@ -74,8 +72,7 @@ public final class StreamExpiry {
         store,
         Optional.empty(),
         DEFAULT_RATE,
-        Optional.empty(),
-        /* spares= */ false);
+        Optional.empty());
   }
 
   /**
@@ -89,16 +86,7 @@ public final class StreamExpiry {
    */
   public StreamExpiry deletingIdle(String entityType, Duration time) {
     return new StreamExpiry(
-        system, store, Optional.of(new IdleRule(entityType, time)), rate, afterId, spares);
-  }
-
-  /**
-   * Keeps each stream in which a durable subscription has an unhandled or a parked event, and logs
-   * the subscriptions' names. A stream in use still deletes the events beyond its own limits. A run
-   * or a plan then also fails like {@link DurableSubscription#needing}.
-   */
-  public StreamExpiry sparingUnhandled() {
-    return new StreamExpiry(system, store, idle, rate, afterId, /* spares= */ true);
+        system, store, Optional.of(new IdleRule(entityType, time)), rate, afterId);
   }
 
   /**
@@ -110,7 +98,7 @@ public final class StreamExpiry {
       throw new IllegalArgumentException(
           "%s streams per second: must be from 1 to %s".formatted(streams, MAX_RATE));
     }
-    return new StreamExpiry(system, store, idle, streams, afterId, spares);
+    return new StreamExpiry(system, store, idle, streams, afterId);
   }
 
   /**
@@ -118,17 +106,15 @@ public final class StreamExpiry {
    */
   public StreamExpiry after(String streamId) {
     return new StreamExpiry(
-        system, store, idle, rate, Optional.of(requireNonNull(streamId, "streamId")), spares);
+        system, store, idle, rate, Optional.of(requireNonNull(streamId, "streamId")));
   }
 
   /**
    * Lists what a run would do now, for each id. It deletes nothing itself. However, it reads the
-   * streams, and a stream that is read deletes the events beyond its own limits. {@link
-   * DurableSubscription#needing} tells who still needs the listed events.
+   * streams, and a stream that is read deletes the events beyond its own limits.
    */
   public Source<ExpiryFinding, NotUsed> plan() {
-    ExpirySteps steps = steps();
-    return forEachId(steps::inspect);
+    return findings(steps(), CompletableFuture::completedFuture);
   }
 
   /** Runs like {@link #run(Consumer)}, without a listener. */
@@ -143,14 +129,14 @@ public final class StreamExpiry {
    *
    * @param listener is called after each id, one call at a time. It must not block
    * @return fails with a {@link io.holdfast.query.QueryUnavailableException} if the ids cannot be
-   *     listed, or with the listener's exception
+   *     listed, like {@link DurableSubscription#needing}, or with the listener's exception
    */
   public CompletionStage<ExpiryProgress> run(Consumer<ExpiryProgress> listener) {
     requireNonNull(listener, "listener");
     ExpirySteps steps = steps();
     CompletableFuture<ExpiryProgress> result = new CompletableFuture<>();
     Optional<TypeSpelling> types = idle.map(rule -> new TypeSpelling(rule.entityType()));
-    forEachId(id -> steps.inspect(id).thenCompose(steps::carryOut))
+    findings(steps, steps::carryOut)
         .takeWhile(finding -> !result.isDone())
         .map(finding -> {
           types.ifPresent(check -> check.see(finding.streamId()));
@@ -158,6 +144,7 @@ public final class StreamExpiry {
         })
         .runFold(ExpiryProgress.NONE, (sums, finding) -> report(sums, finding, listener), system)
         .whenComplete((sums, failure) -> types.ifPresent(StreamExpiry::warnIfMisspelt))
+        .thenApply(StreamExpiry::logSpared)
         .handleAsync(
             (sums, failure) ->
                 failure == null
@@ -165,6 +152,16 @@ public final class StreamExpiry {
                     : result.completeExceptionally(ExpirySteps.causeOf(failure)),
             system.executionContext());
     return result;
+  }
+
+  private static ExpiryProgress logSpared(ExpiryProgress sums) {
+    if (sums.spared() > 0) {
+      LOG.info(
+          "The expiry has spared {} stream(s) with unhandled or parked events of the subscriptions {}",
+          sums.spared(),
+          sums.sparedFor());
+    }
+    return sums;
   }
 
   private static void warnIfMisspelt(TypeSpelling type) {
@@ -198,17 +195,11 @@ public final class StreamExpiry {
         system, store, journal, idle, Instant.now().truncatedTo(ChronoUnit.MILLIS));
   }
 
-  private Source<ExpiryFinding, NotUsed> forEachId(
-      Function<String, CompletionStage<ExpiryFinding>> step) {
+  private Source<ExpiryFinding, NotUsed> findings(
+      ExpirySteps steps, Function<ExpiryFinding, CompletionStage<ExpiryFinding>> next) {
     return new Candidates(system, store, idle)
-        .after(afterId, spares)
+        .after(afterId)
         .throttle(rate, Duration.ofSeconds(1), id -> id.isCandidate() ? 1 : 0)
-        .mapAsync(
-            IN_FLIGHT,
-            id ->
-                id.isCandidate()
-                    ? step.apply(id.streamId())
-                    : CompletableFuture.<ExpiryFinding>completedFuture(
-                        new ExpiryFinding.Kept(id.streamId())));
+        .mapAsync(IN_FLIGHT, id -> steps.inspect(id).thenCompose(next));
   }
 }
