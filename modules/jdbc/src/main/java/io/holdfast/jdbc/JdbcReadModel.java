@@ -135,7 +135,7 @@ public final class JdbcReadModel {
    *
    * @return this read model
    * @throws IllegalStateException if it, or a subscription with the same name, has already been
-   *     started
+   *     started, or if it lacks what {@link JdbcReadModelBuilder#keepsNoPersonalData} describes
    */
   public JdbcReadModel start() {
     return startWith(PlainTransactions::run);

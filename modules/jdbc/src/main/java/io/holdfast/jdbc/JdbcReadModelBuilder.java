@@ -123,6 +123,15 @@ public final class JdbcReadModelBuilder {
   }
 
   /**
+   * Declares that an erasure leaves nothing to remove from the tables. On a store with encryption,
+   * a read model starts only with this declaration or with {@link #onErased}.
+   */
+  public JdbcReadModelBuilder keepsNoPersonalData() {
+    subscription().keepsNoPersonalData();
+    return this;
+  }
+
+  /**
    * Sets how the tables are emptied when an operator rebuilds the read model with the tool or the
    * console. Without it, the operator must pause the read model and empty them.
    *

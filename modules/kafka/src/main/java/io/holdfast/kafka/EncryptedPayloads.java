@@ -14,8 +14,9 @@ public enum EncryptedPayloads {
 
   /**
    * The payload is published in plaintext. The attribute {@code holdfastsubject} names its subject.
-   * An erasure does not reach this copy, but it can be {@linkplain KafkaPublisher#announceErasures
-   * announced}.
+   * An erasure does not reach this copy. So on a store with subjects, the publisher needs {@link
+   * KafkaPublisher#announceErasures}, or its subscription needs {@code onErased} or {@code
+   * keepsNoPersonalData}.
    */
   SEND_IN_CLEAR
 }

@@ -148,6 +148,8 @@ public final class KafkaPublisher {
    *     publisher waits while Kafka is not available, and parks nothing for that reason
    * @throws IllegalArgumentException if the store does not expose its {@linkplain
    *     EventStore#serializer serializer}
+   * @throws IllegalStateException if it would send the payloads of subjects {@linkplain
+   *     EncryptedPayloads#SEND_IN_CLEAR in clear} without following their erasures
    */
   public DurableSubscription start(EventStore store, DurableSubscriptionBuilder subscription) {
     requireNonNull(subscription, "subscription");
@@ -159,7 +161,11 @@ public final class KafkaPublisher {
                     "%s does not implement EventStore.serializer; add the method, or pass the store that it wraps"
                         .formatted(store.getClass().getName())));
     boolean announces = !records.erasureTopics().isEmpty();
-    boolean needsSubjects = announces && records.encrypted() == EncryptedPayloads.SEND_IN_CLEAR;
+    boolean sendsInClear = records.encrypted() == EncryptedPayloads.SEND_IN_CLEAR;
+    boolean needsSubjects = announces && sendsInClear;
+    if (!sendsInClear) {
+      subscription.keepsNoPersonalData();
+    }
     ActorSystem<?> system = Destination.systemOf(store);
     Optional<EventStore> view = viewWithContents(store);
     ActorContents actors = new ActorContents(system);

@@ -57,10 +57,14 @@ class AnonymousRecordsTest extends PublisherFixture {
         inClear(topic, KafkaRecord.ofStoredContent("copy").withoutDataSubject());
 
     awaitError(
-        publisher.start(store, DurableSubscription.named("clear")),
+        publisher.start(store, DurableSubscription.named("clear").keepsNoPersonalData()),
         "event 1 of stream 'a' has personal data",
         "withoutDataSubject()");
-    publishAll(topic, publisher.redactedForms());
+    get(
+        publisher
+            .redactedForms()
+            .start(store, DurableSubscription.named("redacted").keepsNoPersonalData())
+            .awaitCaughtUp(Patience.LIMIT));
 
     assertThat(dataOf(topic, "a")).containsExactly("{\"text\":\"gone\"}");
     assertThat(headerNames(topic)).noneMatch(name -> name.contains("holdfast"));

@@ -5,6 +5,7 @@ import static io.holdfast.test.Patience.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.cloudevents.CloudEvent;
@@ -226,6 +227,20 @@ class ChosenRecordsTest extends PublisherFixture {
   }
 
   @Test
+  void sendsInClearOnlyIfItFollowsErasures() throws Exception {
+    store = withSubjects().start();
+    KafkaPublisher publisher = Topic.create(broker, 1).publisherFrom("/shop");
+    KafkaPublisher clear = publisher.encryptedPayloads(EncryptedPayloads.SEND_IN_CLEAR);
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> publish(clear))
+        .withMessageContaining("announceErasures()");
+    publish(clear.announceErasures());
+    publish(publisher);
+    publish(publisher.encryptedPayloads(EncryptedPayloads.LEAVE_OUT));
+  }
+
+  @Test
   void sendsNoDataWhoseErasureItCouldNotAnnounce() throws Exception {
     store = withSubjects().start();
     append("a", "1", SECRET);
@@ -258,11 +273,13 @@ class ChosenRecordsTest extends PublisherFixture {
     append("a", "1", SECRET);
     Topic topic = Topic.create(broker, 1);
 
-    publish(
+    get(
         topic
             .publisherFrom("/shop")
             .redactedForms()
-            .encryptedPayloads(EncryptedPayloads.SEND_IN_CLEAR));
+            .encryptedPayloads(EncryptedPayloads.SEND_IN_CLEAR)
+            .start(store, DurableSubscription.named("redacted").keepsNoPersonalData())
+            .awaitCaughtUp(Patience.LIMIT));
 
     assertThat(dataOf(topic, "a")).hasSize(1).containsOnlyNulls();
   }

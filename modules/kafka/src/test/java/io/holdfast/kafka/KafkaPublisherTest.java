@@ -404,7 +404,12 @@ class KafkaPublisherTest extends PublisherFixture {
 
     DurableSubscription refuses = start(refusing, refusing.publisher());
     publishAll(without, without.publisher().encryptedPayloads(EncryptedPayloads.LEAVE_OUT));
-    publishAll(clear, clear.publisher().encryptedPayloads(EncryptedPayloads.SEND_IN_CLEAR));
+    get(
+        clear
+            .publisher()
+            .encryptedPayloads(EncryptedPayloads.SEND_IN_CLEAR)
+            .start(store, DurableSubscription.named("clear").keepsNoPersonalData())
+            .awaitCaughtUp(Patience.LIMIT));
 
     awaitError(refuses, "event 2 of stream 'a' is stored encrypted", "SEND_IN_CLEAR");
     assertThat(error(refuses)).doesNotContain(SECRET);

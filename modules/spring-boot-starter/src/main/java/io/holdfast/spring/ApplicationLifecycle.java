@@ -50,6 +50,7 @@ final class ApplicationLifecycle implements SmartLifecycle {
 
   private final ActorSystem<?> system;
   private final DurableSubscriptions subscriptions;
+  private final CompletableFuture<Done> shutdownBegun = new CompletableFuture<>();
   private final CompletableFuture<Done> requestsDone = new CompletableFuture<>();
   private final CompletableFuture<Done> subscriptionsDone = new CompletableFuture<>();
   private final CompletableFuture<Done> tasksDone = new CompletableFuture<>();
@@ -67,7 +68,7 @@ final class ApplicationLifecycle implements SmartLifecycle {
   public void start() {
     running = true;
     interleaveShutdowns();
-    subscriptions.start();
+    subscriptions.start(shutdownBegun);
     system
         .getWhenTerminated()
         .whenCompleteAsync((done, failure) -> reportUnexpectedEnd(), afterEnd);
@@ -79,7 +80,10 @@ final class ApplicationLifecycle implements SmartLifecycle {
         .addTask(
             CoordinatedShutdown.PhaseBeforeServiceUnbind(),
             "wait-for-spring",
-            () -> awaitSpring(requestsDone));
+            () -> {
+              shutdownBegun.complete(Done.getInstance());
+              return awaitSpring(requestsDone);
+            });
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeClusterShutdown(),

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,7 @@ import org.springframework.util.ClassUtils;
  */
 public final class DurableSubscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(DurableSubscriptions.class);
-  private static final long START_SECONDS = 30;
+  private static final long WARNING_SECONDS = 30;
 
   private final EventStore store;
   private final ApplicationContext context;
@@ -39,12 +40,13 @@ public final class DurableSubscriptions {
   }
 
   /**
-   * Starts all of them, once.
+   * Starts all of them, once, and waits for them and for the process managers.
    *
+   * @param shutdown ends the wait when it completes
    * @throws IllegalStateException if two beans have one name, or if a start is refused
    * @throws IllegalArgumentException if a name or a number of instances is out of range
    */
-  void start() {
+  void start(CompletionStage<?> shutdown) {
     Set<String> names = new HashSet<>();
     for (EventSubscription bean : context.getBeanProvider(EventSubscription.class)) {
       String name = bean.name();
@@ -58,6 +60,9 @@ public final class DurableSubscriptions {
       bean.checkpointEvents().ifPresent(subscription::checkpointEvents);
       if (bean instanceof ErasureHandler callback) {
         subscription.onErased(callback);
+      }
+      if (bean.keepsNoPersonalData()) {
+        subscription.keepsNoPersonalData();
       }
       if (bean.skipsEarlierErasures()) {
         subscription.skipEarlierErasures();
@@ -75,7 +80,11 @@ public final class DurableSubscriptions {
     if (ClassUtils.isPresent("io.holdfast.jdbc.JdbcReadModel", context.getClassLoader())) {
       ReadModels.start(context).forEach(model -> started.put(model.name(), model));
     }
-    awaitStarted();
+    List<DurableSubscription> awaited = new ArrayList<>(started.values());
+    if (ClassUtils.isPresent("io.holdfast.workflows.Workflows", context.getClassLoader())) {
+      awaited.addAll(Managers.subscriptions(context));
+    }
+    awaitStarted(awaited, shutdown);
   }
 
   /**
@@ -93,9 +102,9 @@ public final class DurableSubscriptions {
   }
 
   /** Holds the web server back, so that a changed filter applies before requests append events. */
-  private void awaitStarted() {
+  private static void awaitStarted(List<DurableSubscription> awaited, CompletionStage<?> shutdown) {
     CompletableFuture<?>[] starts =
-        started.values().stream()
+        awaited.stream()
             .map(one -> one.started().toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     CompletableFuture<Void> all = CompletableFuture.allOf(starts);
@@ -104,17 +113,29 @@ public final class DurableSubscriptions {
       var _ =
           start.handle((done, failure) -> failure != null && all.completeExceptionally(failure));
     }
+    shutdown.thenRun(
+        () -> all.completeExceptionally(new IllegalStateException("the application shuts down")));
+    while (!endsInTime(all)) {
+      LOG.warn(
+          "The application waits for the start of the subscriptions {}",
+          awaited.stream()
+              .filter(one -> !one.started().toCompletableFuture().isDone())
+              .map(DurableSubscription::name)
+              .toList());
+    }
+  }
+
+  private static boolean endsInTime(CompletableFuture<Void> starts) {
     try {
-      all.get(START_SECONDS, TimeUnit.SECONDS);
+      starts.get(WARNING_SECONDS, TimeUnit.SECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
     } catch (ExecutionException e) {
       throw new IllegalStateException("a subscription is not started: " + e.getMessage(), e);
-    } catch (TimeoutException e) {
-      LOG.warn(
-          "Not all of the subscriptions {} have started within {} s. The application starts, and they keep trying",
-          started.keySet(),
-          START_SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+      throw new IllegalStateException("the wait for the subscriptions was interrupted", e);
     }
   }
 

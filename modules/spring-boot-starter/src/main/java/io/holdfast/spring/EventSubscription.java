@@ -73,6 +73,15 @@ public interface EventSubscription extends FeedEventHandler {
   }
 
   /**
+   * Whether an erasure leaves the handler nothing to remove; by default false. On a store with
+   * encryption, a bean must return true, or be an {@link
+   * io.holdfast.eventstore.subscription.ErasureHandler}.
+   */
+  default boolean keepsNoPersonalData() {
+    return false;
+  }
+
+  /**
    * Whether the handler has no personal data before its very first start; by default false. See
    * {@link io.holdfast.eventstore.subscription.DurableSubscriptionBuilder#skipEarlierErasures}.
    */

@@ -61,6 +61,25 @@ class EncryptionPropertiesTest {
     }
   }
 
+  static class Names implements EventSubscription {
+    @Override
+    public String name() {
+      return "names";
+    }
+
+    @Override
+    public CompletionStage<?> handle(FeedEvent event) {
+      return completedFuture(event);
+    }
+  }
+
+  static final class Counts extends Names {
+    @Override
+    public boolean keepsNoPersonalData() {
+      return true;
+    }
+  }
+
   private final ApplicationContextRunner application =
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(HoldfastAutoConfiguration.class))
@@ -84,6 +103,22 @@ class EncryptionPropertiesTest {
               .isEqualTo(new Greeted("7", ""));
           await().until(() -> context.getBean(Greetings.class).erased.contains("7"));
         });
+  }
+
+  @Test
+  void doesNotStartWithASubscriptionThatWouldMissAnErasure(@TempDir Path folder)
+      throws IOException {
+    Path key =
+        Files.writeString(folder.resolve("key"), Base64.getEncoder().encodeToString(new byte[32]));
+    var encrypting = application.withPropertyValues(PREFIX + "master-key-file=" + key);
+    encrypting
+        .withBean(Names.class)
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContainingAll("'names'", "ErasureHandler", "keepsNoPersonalData()"));
+    encrypting.withBean(Counts.class).run(context -> assertThat(context).hasNotFailed());
   }
 
   @Test

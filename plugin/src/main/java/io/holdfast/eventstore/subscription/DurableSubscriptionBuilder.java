@@ -19,6 +19,7 @@ import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.EventConsumer;
 import io.holdfast.internal.subscription.handler.EventHandling;
 import io.holdfast.internal.subscription.handler.HandlerCalls;
+import io.holdfast.internal.subscription.handler.LedgerStore;
 import io.holdfast.internal.subscription.node.SubscriptionSettings;
 import java.time.Duration;
 import java.util.Locale;
@@ -48,6 +49,7 @@ public final class DurableSubscriptionBuilder {
   private boolean allowsQuickTakeover;
   private boolean erasesInTransactions;
   private boolean skipsEarlierErasures;
+  private boolean keepsNoPersonalData;
 
   DurableSubscriptionBuilder(String name) {
     requireNonNull(name, "name");
@@ -232,12 +234,37 @@ public final class DurableSubscriptionBuilder {
     return this;
   }
 
+  /**
+   * Declares that an erasure leaves the handler nothing to remove. On a store with encryption, a
+   * subscription starts only with this declaration or with a {@linkplain #onErased callback}. The
+   * handler still gets decrypted events, and a callback still runs.
+   */
+  public DurableSubscriptionBuilder keepsNoPersonalData() {
+    keepsNoPersonalData = true;
+    return this;
+  }
+
   private void requireFittingCallback(boolean hasTransactions) {
     if (erasesInTransactions != hasTransactions) {
       throw new IllegalStateException(
           "subscription '%s': use onErasedInTransaction with startInTransactions, and onErased with any other start"
               .formatted(name));
     }
+  }
+
+  private IllegalStateException missesErasures(EventHandling handling) {
+    String remedy =
+        switch (handling.transactional().orElse(null)) {
+          case null ->
+              "Call onErased(…) on its builder, or keepsNoPersonalData() if it keeps none. A Spring bean implements ErasureHandler, or returns true from keepsNoPersonalData(). A Kafka publisher can call announceErasures()";
+          case LedgerStore _ ->
+              "Define it with JdbcReadModel.builder, and call onErased(…), or keepsNoPersonalData() if it keeps none";
+          default ->
+              "Call onErasedInTransaction(…) on its builder, or keepsNoPersonalData() if it keeps none";
+        };
+    return new IllegalStateException(
+        "subscription '%s' gets decrypted events, and would keep their personal data after an erasure. %s"
+            .formatted(name, remedy));
   }
 
   static int checkedInstances(String name, int instances) {
@@ -261,7 +288,9 @@ public final class DurableSubscriptionBuilder {
    *     the store is in memory, the subscription is, too. It runs in the store's actor system, and
    *     ends with it. The events of persistent actors come only from {@link
    *     io.holdfast.eventstore.ActorEvents}
-   * @throws IllegalStateException if the subscription is already started on this actor system
+   * @throws IllegalStateException if the subscription is already started on this actor system, or
+   *     if the store has encryption and neither {@link #onErased} nor {@link #keepsNoPersonalData}
+   *     is set
    * @throws IllegalArgumentException if a setting is out of range, if the serializer does not know
    *     a class of the filter, or if a wrapper of the store does not forward {@link
    *     EventStore#config}
@@ -280,6 +309,7 @@ public final class DurableSubscriptionBuilder {
    * @param handler completes with any value when the event is handled. If the stage fails, or if
    *     the handler throws an exception, the event is retried; see {@link FeedEventHandler}. An
    *     event of a type that the serializer does not know counts as such a failure
+   * @throws IllegalArgumentException also if the filter names such a type
    */
   public <E> DurableSubscription start(
       TypedStreams<E> streams, Function<StreamDomainEvent<E>, CompletionStage<?>> handler) {
@@ -347,6 +377,9 @@ public final class DurableSubscriptionBuilder {
     Optional<ErasureHandling> erasures =
         ErasingHandler.callbacks(handling.handler(), onErased)
             .map(callback -> ErasureHandling.of(store, callback, skipsEarlierErasures));
+    if (erasures.isEmpty() && !keepsNoPersonalData && ErasureHandling.decrypts(store)) {
+      throw missesErasures(handling);
+    }
     HandlerCalls calls = new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout);
     EventHandling configured = handling.withErasures(erasures).with(policy, calls);
     FeedFilter named = QueryTypes.ofSubscription(name, filter, store, handling.payloadType());

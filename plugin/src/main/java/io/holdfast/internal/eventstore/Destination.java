@@ -105,17 +105,9 @@ public final class Destination {
         .system();
   }
 
-  /** The subjects of the store behind any wrappers; empty unless exactly one store is found. */
+  /** The subjects of the store behind any wrappers; empty unless one is found that has any. */
   public static Optional<StoreSubjects> ownSubjects(EventStore store) {
-    if (store.subjects() instanceof StoreSubjects own) {
-      return Optional.of(own);
-    }
-    List<StreamEventStore> found =
-        Stream.concat(reachedBy(store::subjects).stream(), reachedBy(store::config).stream())
-            .map(Reached::store)
-            .distinct()
-            .toList();
-    return found.size() == 1 ? Optional.of(found.get(0).subjects()) : Optional.empty();
+    return ownStore(store).filter(StreamEventStore::hasSubjects).map(StreamEventStore::subjects);
   }
 
   /** Usually one store. A wrapper may also join several, or hide its store from both calls. */

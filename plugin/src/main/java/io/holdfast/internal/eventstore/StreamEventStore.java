@@ -473,7 +473,6 @@ final class StreamEventStore implements EventStore {
 
   @Override
   public StoreSubjects subjects() {
-    Destination.reach(this, Optional.empty());
     SubjectEncryption encryption = codec.encryption();
     if (encryption == null) {
       throw new IllegalStateException(

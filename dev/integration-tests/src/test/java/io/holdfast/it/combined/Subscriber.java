@@ -43,6 +43,8 @@ record Subscriber(
           (subject, offset) -> model.onErased(subject, Optional.of(offset)));
     } else if (model.followsErasures) {
       named.onErased(subject -> model.onErased(subject, Optional.empty()));
+    } else {
+      named.keepsNoPersonalData();
     }
     DurableSubscription subscription =
         switch (program.handler()) {

@@ -134,6 +134,7 @@ class ConsoleTest {
     append("Person|1", List.of(NewEvent.of("Named", "Lovelace"), NewEvent.of("Noted", "private")));
     get(
         DurableSubscription.named("mail")
+            .keepsNoPersonalData()
             .filter(FeedFilter.all().entityType("Person"))
             .start(store, event -> CompletableFuture.completedFuture(null))
             .started());
@@ -360,6 +361,7 @@ class ConsoleTest {
     ActorSystem<Void> system = cluster.node(0).system();
     DurableSubscription many =
         DurableSubscription.named("many")
+            .keepsNoPersonalData()
             .instances(1)
             .filter(FeedFilter.all().entityType("Bad"))
             .onFailure(FailurePolicy.parkEvent())

@@ -239,6 +239,7 @@ class ErasedTextsTest {
 
   private DurableSubscriptionBuilder subscription(String name) {
     return DurableSubscription.named(category + name)
+        .keepsNoPersonalData()
         .onFailure(FailurePolicy.parkEvent())
         .filter(FeedFilter.all().entityType(category));
   }

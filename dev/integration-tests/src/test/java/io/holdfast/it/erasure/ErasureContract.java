@@ -488,6 +488,7 @@ abstract class ErasureContract {
     Queue<Object> all = new ConcurrentLinkedQueue<>();
     DurableSubscription untyped =
         DurableSubscription.named(category)
+            .keepsNoPersonalData()
             .filter(diaries.filter())
             .start(
                 store(),
@@ -495,6 +496,7 @@ abstract class ErasureContract {
     Queue<Entry> entries = new ConcurrentLinkedQueue<>();
     DurableSubscription typed =
         DurableSubscription.named(category + "-typed")
+            .keepsNoPersonalData()
             .start(
                 diaries, event -> CompletableFuture.completedFuture(entries.add(event.payload())));
     await().until(() -> all.contains(new Counted(1)) && entries.contains(new Counted(1)));

@@ -28,6 +28,7 @@ import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.OrderCounts;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.jdbc.JdbcReadModelBuilder;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -55,6 +56,7 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -364,6 +366,38 @@ class ErasureGuideTest {
     }
 
     assertThat(called).containsAll(subjects).contains(name + 0, name + 1).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void refusesEachKindOfHandlerThatWouldMissAnErasure() {
+    OrderCounts counts = new OrderCounts("unused", Runnable::run);
+    DurableSubscriptionBuilder plain = DurableSubscription.named(name);
+    EventStore wrapped =
+        Wrapper.proxy(
+            EventStore.class, (self, method, values) -> Wrapper.call(store, method, values));
+    List<ThrowingCallable> starts =
+        List.of(
+            () -> plain.start(store, CompletableFuture::completedFuture),
+            () -> plain.start(wrapped, CompletableFuture::completedFuture),
+            () -> plain.start(bookings, CompletableFuture::completedFuture),
+            () -> plain.startInBatches(store, 10, CompletableFuture::completedFuture),
+            () -> plain.startInTransactions(store, 10, counts),
+            () -> JdbcReadModel.of(new JdbcDataSource(), name, bookings, (sql, event) -> {}).start());
+    for (ThrowingCallable start : starts) {
+      assertThatThrownBy(start)
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessageContainingAll(name, "onErased", "keepsNoPersonalData()");
+    }
+
+    get(bookings.append("17", placed));
+    Queue<Object> payloads = new ConcurrentLinkedQueue<>();
+    DurableSubscription declared =
+        plain
+            .keepsNoPersonalData()
+            .start(bookings, event -> completedFuture(payloads.add(event.payload())));
+    get(declared.awaitCaughtUp(Patience.LIMIT));
+    assertThat(payloads).containsExactly(placed);
+    get(declared.stop());
   }
 
   @Test

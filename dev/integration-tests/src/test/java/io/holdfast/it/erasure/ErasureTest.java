@@ -219,6 +219,7 @@ class ErasureTest extends ErasureContract {
     append(category + "|1", new Told(ann, "a"));
     DurableSubscription waiting =
         DurableSubscription.named(category)
+            .keepsNoPersonalData()
             .onFailure(FailurePolicy.parkEvent())
             .filter(FeedFilter.all().entityType(category))
             .start(storeWith(masterKey(2)), event -> CompletableFuture.completedFuture(null));

@@ -122,7 +122,7 @@ class H2ReadModelTest extends InMemoryStoreContract {
             return super.getConnection();
           }
         };
-    builder = JdbcReadModel.builder(late, name);
+    builder = named(late, name);
     append("a", new Booked(1));
     JdbcReadModel model = start();
     SubscriptionStore rows = SubscriptionRegistry.get(system(), store()).store();

@@ -56,7 +56,7 @@ abstract class InMemoryStoreContract extends ReadModelContract {
         };
     try (HikariDataSource strict = secondPool()) {
       strict.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
-      builder = JdbcReadModel.builder(strict, name).onFailure(FailurePolicy.parkStream());
+      builder = named(strict, name).onFailure(FailurePolicy.parkStream());
       builder.batchSize(1).instances(2);
       append("a", new Booked(1), new Booked(2));
       JdbcReadModel model = start();

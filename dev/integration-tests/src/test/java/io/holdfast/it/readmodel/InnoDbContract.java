@@ -243,7 +243,7 @@ abstract class InnoDbContract extends InMemoryStoreContract {
 
   JdbcReadModel startOnNewNode() {
     replaceNode("");
-    builder = JdbcReadModel.builder(pool, name);
+    builder = named(pool, name);
     return start();
   }
 

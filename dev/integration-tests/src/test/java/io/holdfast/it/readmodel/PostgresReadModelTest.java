@@ -315,7 +315,7 @@ class PostgresReadModelTest extends ReadModelContract {
       assertThat(inBothSessions(bounced, level)).containsOnly("serializable");
       Set<String> ofHandler = ConcurrentHashMap.newKeySet();
       then = (connection, event) -> ofHandler.add(valueOf(connection, level));
-      builder = JdbcReadModel.builder(bounced, name);
+      builder = named(bounced, name);
       appendBookings(3);
       JdbcReadModel model = start();
       assertComplete(model);

@@ -67,6 +67,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
@@ -152,6 +153,10 @@ abstract class ReadModelContract {
         .build();
   }
 
+  static JdbcReadModelBuilder named(DataSource database, String name) {
+    return JdbcReadModel.builder(database, name).keepsNoPersonalData();
+  }
+
   @BeforeEach
   void createTable() {
     pool = EffectLog.pool(newSchema(name));
@@ -159,7 +164,7 @@ abstract class ReadModelContract {
     log = new EffectLog(pool).create();
     bookings = store().streams(name, Booking.class);
     commits = new CutCommits(pool);
-    builder = JdbcReadModel.builder(commits, name).onFailure(FailurePolicy.parkStream());
+    builder = named(commits, name).onFailure(FailurePolicy.parkStream());
   }
 
   @AfterEach
@@ -364,7 +369,7 @@ abstract class ReadModelContract {
 
   /** The statement takes 1.5 s, which stand for more than five minutes. */
   void assertASlowStatementSucceeds(String slowStatement) {
-    builder = JdbcReadModel.builder(new HastyConnections(pool), name);
+    builder = named(new HastyConnections(pool), name);
     then = (connection, event) -> EffectLog.execute(connection, slowStatement);
     append("a", new Booked(1));
     assertComplete(start());
@@ -869,7 +874,7 @@ abstract class ReadModelContract {
     log.execute("ALTER TABLE holdfast_parked RENAME TO away");
 
     JdbcReadModel starting =
-        JdbcReadModel.builder(pool, name + suffix)
+        named(pool, name + suffix)
             .build(bookings, (connection, event) -> {})
             .start();
     awaitError(starting, "has offsets of [" + name + "]", "rebuild");
@@ -891,7 +896,7 @@ abstract class ReadModelContract {
     acceptUpgrades();
     awaitOldTables();
     log.execute("DROP TABLE holdfast_parked");
-    builder = JdbcReadModel.builder(pool, name);
+    builder = named(pool, name);
     JdbcReadModel model = start();
     awaitError(model, "has offsets of", "rebuild");
 
@@ -1186,9 +1191,7 @@ abstract class ReadModelContract {
     try (HikariDataSource own = secondPool()) {
       JdbcReadModel model =
           start(
-              JdbcReadModel.of(
-                  own,
-                  name,
+              named(own, name).build(
                   bookings,
                   (connection, event) -> {
                     enter(connection, home);
@@ -1250,7 +1253,7 @@ abstract class ReadModelContract {
                 await().until(() -> overlaps.get(round).getCount() == 0);
               }
             };
-        models.add(start(JdbcReadModel.of(strict, table, bookings, handler)));
+        models.add(start(named(strict, table).build(bookings, handler)));
         catchUp(models.get(nr));
       }
       for (int round = 1; round <= rounds; round++) {
@@ -1269,7 +1272,7 @@ abstract class ReadModelContract {
   void aSerializableReadModelAppliesEachEventOnceThroughReplaysAndRestores() {
     try (HikariDataSource strict = secondPool()) {
       strict.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
-      builder = JdbcReadModel.builder(strict, name).onFailure(FailurePolicy.parkStream());
+      builder = named(strict, name).onFailure(FailurePolicy.parkStream());
       builder.batchSize(1);
       JdbcReadModel model = backUpAParkedStream();
       get(model.subscription().replayParked());

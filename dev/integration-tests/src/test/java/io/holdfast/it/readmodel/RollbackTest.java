@@ -79,16 +79,19 @@ class RollbackTest {
       bookings = cluster.store(0).streams("Trip", Booking.class);
       sql =
           JdbcReadModel.builder(log.database(), "sql")
+              .keepsNoPersonalData()
               .filter(FeedFilter.all().eventType("Booked", isNew ? "Upgraded" : "Booked"))
               .build(bookings, EffectLog::add)
               .start()
               .subscription();
       byClass =
           DurableSubscription.named("by-class")
+              .keepsNoPersonalData()
               .onFailure(FailurePolicy.parkStream(2))
               .start(bookings, event -> add(typed, event));
       byStream =
           DurableSubscription.named("by-stream")
+              .keepsNoPersonalData()
               .onFailure(FailurePolicy.parkEvent())
               .filter(FeedFilter.all().entityType(isNew ? "Ship" : "Bus").eventType("Booked"))
               .start(cluster.store(0), event -> add(unordered, event.event()));

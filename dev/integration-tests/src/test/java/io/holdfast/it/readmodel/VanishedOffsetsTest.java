@@ -106,8 +106,8 @@ class VanishedOffsetsTest {
 
   private JdbcReadModel start(TestCluster.Node node) {
     JdbcReadModel model =
-        JdbcReadModel.of(
-                pool, "seats", node.store().streams("Booking", Booking.class), EffectLog::add)
+        ReadModelContract.named(pool, "seats")
+            .build(node.store().streams("Booking", Booking.class), EffectLog::add)
             .start();
     get(model.subscription().started());
     return model;

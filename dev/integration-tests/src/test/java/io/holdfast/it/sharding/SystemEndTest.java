@@ -279,6 +279,7 @@ class SystemEndTest {
               .getReadJournalFor(HoldfastReadJournal.class, HoldfastReadJournal.IDENTIFIER);
       DurableSubscription subscription =
           DurableSubscription.named("never handled")
+              .keepsNoPersonalData()
               .start(store, event -> CompletableFuture.completedFuture(null));
       get(subscription.started());
       get(subscription.pause());
@@ -336,6 +337,7 @@ class SystemEndTest {
                           Instant.EPOCH,
                           UUID.randomUUID()))),
               DurableSubscription.named("too late")
+                  .keepsNoPersonalData()
                   .start(store, event -> CompletableFuture.completedFuture(null))
                   .started());
       for (CompletionStage<?> call : after) {

@@ -12,6 +12,7 @@ import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.serialization.ErasureLog.Entry;
+import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.node.ErasureReport;
 import io.holdfast.internal.subscriptionstore.Retirement;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
@@ -31,17 +32,26 @@ import picocli.CommandLine.Parameters;
     name = "erasure",
     description =
         "Shows which subscriptions have run their onErased for an erased subject. Exits with 1"
-            + " until all that have this callback have finished.")
+            + " until each has finished, or has declared that it keeps no personal data.")
 final class ErasureCommand extends KeyspaceCommand {
   /**
    * The result for one subscription.
    *
    * @param waiting the instances that have not run the callback yet
    */
-  record Report(String subscription, boolean hasCallback, boolean paused, List<Integer> waiting) {
+  record Report(
+      String subscription,
+      boolean hasCallback,
+      boolean keepsNoPersonalData,
+      boolean paused,
+      List<Integer> waiting) {
     String text() {
-      if (waiting.isEmpty()) {
-        return hasCallback ? "finished" : "has not run with onErased";
+      if (keepsNoPersonalData) {
+        return "keeps no personal data";
+      } else if (waiting.isEmpty()) {
+        return "finished";
+      } else if (!hasCallback) {
+        return "may still have the data; start it with this version of Holdfast, or delete it and its data";
       }
       return "waits for instances "
           + waiting
@@ -89,6 +99,15 @@ final class ErasureCommand extends KeyspaceCommand {
     return stage != Retirement.Stage.RENAMED && stage != Retirement.Stage.DELETING;
   }
 
+  private static boolean keepsNoPersonalData(String name, Subscription found) {
+    Subscription row =
+        Retirement.in(found.build()).map(renaming -> found.withBuild(renaming.build())).orElse(found);
+    // An earlier release stores no declaration, but only a process manager has both of these.
+    return Build.Stored.in(row)
+        .filter(it -> it.keepsNoPersonalData() || (name.endsWith(".process") && it.refusesSkipping()))
+        .isPresent();
+  }
+
   private static Report report(
       SubscriptionStore store, String name, Subscription found, ErasureLog log, Entry erasure) {
     boolean hasCallback = false;
@@ -104,6 +123,8 @@ final class ErasureCommand extends KeyspaceCommand {
         waiting.add(instance);
       }
     }
-    return new Report(name, hasCallback, found.paused(), hasCallback ? waiting : List.of());
+    boolean keepsNone = keepsNoPersonalData(name, found);
+    return new Report(
+        name, hasCallback, keepsNone, found.paused(), keepsNone ? List.of() : waiting);
   }
 }

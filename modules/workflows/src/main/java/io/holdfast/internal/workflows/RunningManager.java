@@ -74,6 +74,7 @@ public final class RunningManager {
             .from(definition.from())
             .onFailure(FailurePolicy.parkStream())
             .refuseSkipping()
+            .keepsNoPersonalData()
             .allowQuickTakeover()
             .positionLog(positions)
             .deferredEvents(

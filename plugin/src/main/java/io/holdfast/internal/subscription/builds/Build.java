@@ -69,6 +69,8 @@ public record Build(
    *     this
    * @param request the row of the request that nodes should look at; 0 if there is none
    * @param hasSkips whether an operator has asked for a skip. An earlier release forgets that
+   * @param keepsNoPersonalData whether the handler needs no callback for erasures. An earlier
+   *     release forgets that, too
    */
   public record Stored(
       Build build,
@@ -80,7 +82,8 @@ public record Build(
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refusesSkipping,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean storesOffsets,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) int request,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasSkips) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasSkips,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keepsNoPersonalData) {
 
     /** The same build after an operator's change. */
     public Stored with(UUID newToken, BuildHistory newLineage, int newRequest, boolean isSkip) {
@@ -94,7 +97,8 @@ public record Build(
           refusesSkipping,
           storesOffsets,
           newRequest,
-          hasSkips || isSkip);
+          hasSkips || isSkip,
+          keepsNoPersonalData);
     }
 
     /** Whether the other build is a step back, and so must wait until this one has no nodes. */

@@ -74,7 +74,7 @@ public final class BuildElection {
 
   HostingRule rule() {
     boolean namesService = !local.settings().service().isEmpty();
-    return new HostingRule(local.build(), namesService, members.view());
+    return new HostingRule(local.build(), namesService, local.keepsNoPersonalData(), members.view());
   }
 
   /**
@@ -229,7 +229,8 @@ public final class BuildElection {
             local.refusesSkipping(),
             local.progress().storesOffsets(),
             /* request= */ 0, // A waiting operator announces the request again.
-            local.storedBuild(before).filter(Stored::hasSkips).isPresent());
+            local.storedBuild(before).filter(Stored::hasSkips).isPresent(),
+            local.keepsNoPersonalData());
     return local
         .store()
         .setBuild(local.name(), before.build(), next.text())

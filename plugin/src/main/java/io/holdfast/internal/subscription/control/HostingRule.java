@@ -30,8 +30,10 @@ import java.util.TreeSet;
  * decisions out.
  *
  * @param namesService whether the configuration names the service
+ * @param keepsNoPersonalData what this node stores with its build. Nodes of one build may differ
  */
-record HostingRule(Build own, boolean namesService, Members.View members) {
+record HostingRule(
+    Build own, boolean namesService, boolean keepsNoPersonalData, Members.View members) {
   /** The signs of life of the stored build, whose nodes may be in another cluster. */
   enum Life {
     SEEN,
@@ -140,13 +142,15 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
 
   /**
    * A member corrects an outdated phase, and adds what an earlier release has left out. For a
-   * joining node, writes are its only sign of life.
+   * joining node, writes are its only sign of life. Nodes that disagree about personal data take
+   * turns, so that the row is right when their rollout has ended.
    */
   private boolean needsRenewal(Stored row, boolean isHeartbeatDue) {
     boolean saysJoining = row.phase() == Build.Phase.JOINING && row.node().equals(members.self());
-    return members.isUp()
-        ? saysJoining || row.phase() == Build.Phase.STOPPED || row.storesOffsets() == null
-        : isHeartbeatDue;
+    boolean isOutdated =
+        saysJoining || row.phase() == Build.Phase.STOPPED || row.storesOffsets() == null;
+    boolean disagrees = row.keepsNoPersonalData() != keepsNoPersonalData;
+    return members.isUp() ? isOutdated || (disagrees && isHeartbeatDue) : isHeartbeatDue;
   }
 
   /** The last node of a build says so when it stops, which spares other builds the wait. */

@@ -59,13 +59,17 @@ public record ErasureHandling(
     CompletionStage<?> onErased(String subject, Optional<OffsetChange> offset) throws Exception;
   }
 
+  /** Whether the store's readers get the payloads of subjects in clear. */
+  public static boolean decrypts(EventStore store) {
+    return Destination.ownSubjects(store).isPresent();
+  }
+
   /** Throws an {@link IllegalStateException} if the store encrypts nothing for subjects. */
   public static ErasureHandling of(EventStore store, Callback callback, boolean skipsEarlier) {
     Optional<StoreSubjects> subjects = Destination.ownSubjects(store);
     if (subjects.isEmpty()) {
       throw new IllegalStateException(
-          "onErased needs the subjects() of Holdfast's own store, but %s has others; pass that method on"
-              .formatted(store.getClass().getName()));
+          "onErased needs a store that encrypts for subjects: start it with EventStoreBuilder.encryption");
     }
     SubjectKeys keys = subjects.get().encryption().keys();
     return new ErasureHandling(keys.erasures(), keys::forget, callback, skipsEarlier);

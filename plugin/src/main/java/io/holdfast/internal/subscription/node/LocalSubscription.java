@@ -141,6 +141,11 @@ public final class LocalSubscription {
     return consumer.positionLog();
   }
 
+  /** A start without a callback for erasures is refused, unless it has nothing to erase. */
+  public boolean keepsNoPersonalData() {
+    return handling().erasures().isEmpty();
+  }
+
   public boolean refusesSkipping() {
     return consumer.refusesSkipping();
   }
