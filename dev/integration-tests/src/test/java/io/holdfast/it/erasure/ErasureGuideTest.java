@@ -382,7 +382,8 @@ class ErasureGuideTest {
             () -> plain.start(bookings, CompletableFuture::completedFuture),
             () -> plain.startInBatches(store, 10, CompletableFuture::completedFuture),
             () -> plain.startInTransactions(store, 10, counts),
-            () -> JdbcReadModel.of(new JdbcDataSource(), name, bookings, (sql, event) -> {}).start());
+            () ->
+                JdbcReadModel.of(new JdbcDataSource(), name, bookings, (sql, event) -> {}).start());
     for (ThrowingCallable start : starts) {
       assertThatThrownBy(start)
           .isInstanceOf(IllegalStateException.class)

@@ -874,9 +874,7 @@ abstract class ReadModelContract {
     log.execute("ALTER TABLE holdfast_parked RENAME TO away");
 
     JdbcReadModel starting =
-        named(pool, name + suffix)
-            .build(bookings, (connection, event) -> {})
-            .start();
+        named(pool, name + suffix).build(bookings, (connection, event) -> {}).start();
     awaitError(starting, "has offsets of [" + name + "]", "rebuild");
     if (!suffix.isEmpty()) {
       assertThat(failure(starting.rebuild(connection -> {}), UnavailableException.class))
@@ -1191,13 +1189,14 @@ abstract class ReadModelContract {
     try (HikariDataSource own = secondPool()) {
       JdbcReadModel model =
           start(
-              named(own, name).build(
-                  bookings,
-                  (connection, event) -> {
-                    enter(connection, home);
-                    EffectLog.add(connection, event);
-                    enter(connection, "INFORMATION_SCHEMA");
-                  }));
+              named(own, name)
+                  .build(
+                      bookings,
+                      (connection, event) -> {
+                        enter(connection, home);
+                        EffectLog.add(connection, event);
+                        enter(connection, "INFORMATION_SCHEMA");
+                      }));
       for (int seat = 1; seat <= 2; seat++) {
         append("a", new Booked(seat));
         assertComplete(model);

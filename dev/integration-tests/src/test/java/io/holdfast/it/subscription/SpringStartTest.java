@@ -101,7 +101,8 @@ class SpringStartTest {
   void waitsForAManager() {
     refuseStartsUntilWarning("'Paying.process' cannot be started yet");
     application
-        .withBean(EventSerializer.class, () -> JsonEventSerializer.of(Paid.class, WorkflowEvent.class))
+        .withBean(
+            EventSerializer.class, () -> JsonEventSerializer.of(Paid.class, WorkflowEvent.class))
         .withBean(
             ProcessManager.class,
             () ->

@@ -236,7 +236,8 @@ class StreamExpiryTest {
   void aRunningSubscriptionHoldsNoStreamWhoseEventsItNeverGets() {
     await(
         DurableSubscription.named("actors")
-            .start(ActorEvents.of(cluster.node(0).system()).store(), event -> completedFuture(event))
+            .start(
+                ActorEvents.of(cluster.node(0).system()).store(), event -> completedFuture(event))
             .started());
     append("Note|1", 10);
     try {

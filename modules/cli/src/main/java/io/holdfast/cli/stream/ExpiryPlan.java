@@ -150,7 +150,8 @@ final class ExpiryPlan {
   private void spare(Spared stream) {
     spared = spared.plus(stream);
     tell.accept(
-        "%s: spared for %s".formatted(stream.streamId(), String.join(", ", stream.subscriptions())));
+        "%s: spared for %s"
+            .formatted(stream.streamId(), String.join(", ", stream.subscriptions())));
   }
 
   List<Deletion> deletions() {

@@ -101,10 +101,13 @@ final class ErasureCommand extends KeyspaceCommand {
 
   private static boolean keepsNoPersonalData(String name, Subscription found) {
     Subscription row =
-        Retirement.in(found.build()).map(renaming -> found.withBuild(renaming.build())).orElse(found);
+        Retirement.in(found.build())
+            .map(renaming -> found.withBuild(renaming.build()))
+            .orElse(found);
     // An earlier release stores no declaration, but only a process manager has both of these.
     return Build.Stored.in(row)
-        .filter(it -> it.keepsNoPersonalData() || (name.endsWith(".process") && it.refusesSkipping()))
+        .filter(
+            it -> it.keepsNoPersonalData() || (name.endsWith(".process") && it.refusesSkipping()))
         .isPresent();
   }
 

@@ -40,11 +40,13 @@ record Candidates(ActorSystem<?> system, EventStore store, Optional<IdleRule> id
   }
 
   private CompletionStage<List<Id>> judge(List<ListedStream> group) {
-    List<String> ids = group.stream().filter(this::isCandidate).map(ListedStream::streamId).toList();
+    List<String> ids =
+        group.stream().filter(this::isCandidate).map(ListedStream::streamId).toList();
     return DurableSubscription.needing(system, store, ids)
         .thenApply(needed ->
             group.stream()
-                .map(it -> new Id(it, isCandidate(it), needed.getOrDefault(it.streamId(), Set.of())))
+                .map(
+                    it -> new Id(it, isCandidate(it), needed.getOrDefault(it.streamId(), Set.of())))
                 .toList());
   }
 }

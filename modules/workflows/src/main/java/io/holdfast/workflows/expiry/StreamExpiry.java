@@ -68,11 +68,7 @@ public final class StreamExpiry {
           "a store in memory cannot list its streams; use a store on Cassandra");
     }
     return new StreamExpiry(
-        requireNonNull(system, "system"),
-        store,
-        Optional.empty(),
-        DEFAULT_RATE,
-        Optional.empty());
+        requireNonNull(system, "system"), store, Optional.empty(), DEFAULT_RATE, Optional.empty());
   }
 
   /**

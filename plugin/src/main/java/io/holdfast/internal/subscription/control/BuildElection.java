@@ -74,7 +74,8 @@ public final class BuildElection {
 
   HostingRule rule() {
     boolean namesService = !local.settings().service().isEmpty();
-    return new HostingRule(local.build(), namesService, local.keepsNoPersonalData(), members.view());
+    return new HostingRule(
+        local.build(), namesService, local.keepsNoPersonalData(), members.view());
   }
 
   /**
