@@ -41,7 +41,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.apache.pekko.stream.javadsl.Sink;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -241,8 +240,7 @@ class StreamExpiryTest {
             .started());
     append("Note|1", 10);
     try {
-      StreamExpiry notes = expiry(store).deletingIdle("Note", WEEK);
-      Awaitility.await().until(() -> await(notes.run()).idleStreams() == 1);
+      assertThat(await(expiry(store).deletingIdle("Note", WEEK).run()).sparedFor()).isEmpty();
       assertThat(rows("Note|1")).isZero();
     } finally {
       await(DurableSubscription.delete(store, "actors"));

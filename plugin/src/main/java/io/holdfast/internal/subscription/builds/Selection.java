@@ -14,6 +14,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.entity.ActorStreams;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.internal.subscription.handler.EventConsumer;
@@ -151,6 +152,11 @@ public final class Selection {
   public CompletionStage<Optional<String>> blindSpot() {
     Streams streams = StoreView.of(store).streams();
     return streams == null ? completedFuture(Optional.empty()) : streams.stored().blindSpot(own);
+  }
+
+  /** Whether a store has the events of persistent actors, in place of an event store's. */
+  public static boolean readsActors(EventStore store) {
+    return StoreView.of(store).streams() instanceof ActorStreams;
   }
 
   private boolean awaitsBuilds() {

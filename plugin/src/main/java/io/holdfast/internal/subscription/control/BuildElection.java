@@ -12,6 +12,7 @@ import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.builds.Build.Stored;
 import io.holdfast.internal.subscription.builds.BuildHistory;
+import io.holdfast.internal.subscription.builds.Selection;
 import io.holdfast.internal.subscription.control.HostingRule.Decision;
 import io.holdfast.internal.subscription.control.HostingRule.Evidence;
 import io.holdfast.internal.subscription.control.HostingRule.Life;
@@ -231,7 +232,8 @@ public final class BuildElection {
             local.progress().storesOffsets(),
             /* request= */ 0, // A waiting operator announces the request again.
             local.storedBuild(before).filter(Stored::hasSkips).isPresent(),
-            local.keepsNoPersonalData());
+            local.keepsNoPersonalData(),
+            Selection.readsActors(local.events()));
     return local
         .store()
         .setBuild(local.name(), before.build(), next.text())

@@ -10,7 +10,9 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.query.ActorBytes;
 import io.holdfast.internal.query.StreamReader;
+import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;
 import io.holdfast.internal.subscriptionstore.CassandraSubscriptions;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -82,11 +85,17 @@ public final class NeededStreams {
     if (retirement.filter(Retirement::needsNoEvents).isPresent()) {
       return completedFuture(null);
     }
-    List<FeedFilter> filters =
-        filtersOf(retirement.isPresent() ? row.withBuild(retirement.get().build()) : row);
+    Optional<Build.Stored> build =
+        Build.Stored.in(retirement.isPresent() ? row.withBuild(retirement.get().build()) : row);
+    List<FeedFilter> filters = filtersOf(build);
+    // An offset moves only with delivered events, so those of an event store may lie after it.
+    Predicate<FeedItem> gets =
+        build.filter(Build.Stored::readsActors).isPresent()
+            ? item -> ActorBytes.read(item.event().event().data().payload()).isPresent()
+            : item -> true;
     return Stages.oneByOne(
             IntStream.range(0, row.instances()).boxed().toList(),
-            instance -> addUnhandled(name, row, instance, filters))
+            instance -> addUnhandled(name, row, instance, filters, gets))
         .thenCompose(done -> new ParkedRows(store, name, row).withRetried())
         .thenAccept(parked -> parked.forEach(event -> add(event.streamId(), name)))
         .exceptionally(failure -> {
@@ -100,18 +109,21 @@ public final class NeededStreams {
   }
 
   /** A build that was rolled back gets its events when it returns. */
-  private static List<FeedFilter> filtersOf(Subscription row) {
+  private static List<FeedFilter> filtersOf(Optional<Build.Stored> found) {
     List<FeedFilter> filters = new ArrayList<>();
-    Build.Stored.in(row)
-        .ifPresent(stored -> {
-          filters.add(stored.build().ofStoredEvents());
-          stored.lineage().awaited().forEach(build -> filters.add(build.ofStoredEvents()));
-        });
+    found.ifPresent(stored -> {
+      filters.add(stored.build().ofStoredEvents());
+      stored.lineage().awaited().forEach(build -> filters.add(build.ofStoredEvents()));
+    });
     return filters.isEmpty() ? List.of(FeedFilter.all()) : List.copyOf(filters);
   }
 
   private CompletionStage<Void> addUnhandled(
-      String name, Subscription row, int instance, List<FeedFilter> filters) {
+      String name,
+      Subscription row,
+      int instance,
+      List<FeedFilter> filters,
+      Predicate<FeedItem> gets) {
     SliceRange slices = InstanceSlices.slicesOf(instance, row.instances());
     List<FeedFilter> ofInstance =
         filters.stream()
@@ -122,7 +134,8 @@ public final class NeededStreams {
         .progress(name, instance)
         .thenApply(reported -> InstanceSlices.within(row.offsetOf(instance, reported), slices))
         .thenComposeAsync(
-            offset -> Stages.oneByOne(ofInstance, filter -> addFollowing(name, filter, offset)),
+            offset ->
+                Stages.oneByOne(ofInstance, filter -> addFollowing(name, filter, gets, offset)),
             SharedThreads.workers());
   }
 
@@ -130,14 +143,16 @@ public final class NeededStreams {
     return one.min() <= other.max() && other.min() <= one.max();
   }
 
-  private CompletionStage<Void> addFollowing(String name, FeedFilter filter, FeedOffset offset) {
+  private CompletionStage<Void> addFollowing(
+      String name, FeedFilter filter, Predicate<FeedItem> gets, FeedOffset offset) {
     Set<String> open = selectedBy(filter);
     if (open.isEmpty()) {
       return completedFuture(null);
     }
     return reader
         .readAll(filter, offset)
-        .map(StreamReader.FeedItem::streamId)
+        .filter(gets::test)
+        .map(FeedItem::streamId)
         .filter(open::remove)
         .take(open.size())
         .runWith(Sink.<String>foreach(id -> add(id, name)), system)
