@@ -12,6 +12,7 @@ import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.builds.Build.Stored;
 import io.holdfast.internal.subscription.builds.BuildHistory;
+import io.holdfast.internal.subscription.builds.Selection;
 import io.holdfast.internal.subscription.control.HostingRule.Decision;
 import io.holdfast.internal.subscription.control.HostingRule.Evidence;
 import io.holdfast.internal.subscription.control.HostingRule.Life;
@@ -74,7 +75,8 @@ public final class BuildElection {
 
   HostingRule rule() {
     boolean namesService = !local.settings().service().isEmpty();
-    return new HostingRule(local.build(), namesService, members.view());
+    return new HostingRule(
+        local.build(), namesService, local.keepsNoPersonalData(), members.view());
   }
 
   /**
@@ -229,7 +231,9 @@ public final class BuildElection {
             local.refusesSkipping(),
             local.progress().storesOffsets(),
             /* request= */ 0, // A waiting operator announces the request again.
-            local.storedBuild(before).filter(Stored::hasSkips).isPresent());
+            local.storedBuild(before).filter(Stored::hasSkips).isPresent(),
+            local.keepsNoPersonalData(),
+            Selection.readsActors(local.events()));
     return local
         .store()
         .setBuild(local.name(), before.build(), next.text())
