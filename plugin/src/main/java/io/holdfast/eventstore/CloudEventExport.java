@@ -8,10 +8,12 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.eventstore.ContentReading;
 import io.holdfast.internal.eventstore.ImportedJson;
+import io.holdfast.internal.eventstore.RecordedLosses;
 import io.holdfast.internal.eventstore.StoredPayload;
 import io.holdfast.internal.serialization.NegativeZeros;
 import io.holdfast.internal.serialization.StoredJson;
@@ -41,7 +43,9 @@ public final class CloudEventExport {
    * appended meanwhile may come twice.
    *
    * @return fails like {@code readAll}, and with a {@link RejectedException} if the store has a
-   *     wrapper that does not {@linkplain ForwardingEventStore#allowsSearch allow searches}
+   *     wrapper that does not {@linkplain ForwardingEventStore#allowsSearch allow searches}. While
+   *     nodes refuse a stream that the filter may select, as after a loss, it fails at its end like
+   *     a read of that stream
    */
   public static Source<String, NotUsed> lines(EventStore store, FeedFilter filter) {
     requireNonNull(store, "store");
@@ -62,7 +66,17 @@ public final class CloudEventExport {
     }
     return contents
         .readAll(filter, FeedOffset.streamsFirst())
-        .map(item -> JSON.writeValueAsString(WRITER.write(withContent(item.event()))));
+        .map(item -> line(item.event()))
+        .concatLazy(RecordedLosses.check(contents, filter));
+  }
+
+  private static String line(StreamDomainEvent<?> event) throws IOException {
+    ObjectNode json = WRITER.write(withContent(event));
+    json.remove(CloudEventWriter.CONVERTED); // The content type names the schema version.
+    if (event.subject() != null) {
+      json.put(CloudEventWriter.CONVERTED, CloudEventWriter.DECRYPTED);
+    }
+    return JSON.writeValueAsString(json);
   }
 
   private static StreamDomainEvent<?> withContent(StreamDomainEvent<?> event) throws IOException {

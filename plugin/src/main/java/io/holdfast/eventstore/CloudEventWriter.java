@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * 1.0 in JSON</a>, for other systems and for exports. The {@code subject} is the stream, and the
  * metadata becomes extension attributes.
  *
- * <p>An event does not know its schema version, so an import takes its data for version 1, and
- * upcasts it again. For a file that may be imported, use {@link CloudEventExport}.
+ * <p>An event does not know its schema version, so Holdfast's imports refuse these CloudEvents; see
+ * {@link #CONVERTED}. For a file that may be imported, use {@link CloudEventExport}.
  *
  * <p>An event's id is unique only within its stream, and only while the stream remembers it. The
  * {@code source} therefore names the stream and the version: {@code holdfast:Order%7C17/3}. If the
@@ -78,6 +78,18 @@ public final class CloudEventWriter {
    */
   public static final String QUOTED = "holdfastquoted";
 
+  /**
+   * The attribute that says why an import would not store the original event: {@link #UNVERSIONED}
+   * or {@link #DECRYPTED}.
+   */
+  public static final String CONVERTED = "holdfastconverted";
+
+  /** The schema version of the data is unknown, so it would be upcast again. */
+  public static final String UNVERSIONED = "unversioned";
+
+  /** The payload was stored encrypted. */
+  public static final String DECRYPTED = "decrypted";
+
   private static final String SOURCE = "source";
   private static final String TIME = "time";
   private static final Pattern ATTRIBUTE = Pattern.compile("[a-z0-9]+");
@@ -105,7 +117,7 @@ public final class CloudEventWriter {
 
   /** Further attributes that a metadata entry of the same name must not overwrite. */
   private static final Set<String> TAKEN =
-      Set.of("specversion", "id", "subject", "type", "data", TAGS, METADATA, QUOTED);
+      Set.of("specversion", "id", "subject", "type", "data", TAGS, METADATA, QUOTED, CONVERTED);
 
   private final ObjectMapper mapper;
 
@@ -150,6 +162,7 @@ public final class CloudEventWriter {
       json.put(TAGS, escapedJson(new TreeSet<>(event.tags())));
     }
     if (!data.isNull()) {
+      json.put(CONVERTED, UNVERSIONED);
       json.set(isBinary ? DATA_BASE64 : "data", data);
     }
     return json;

@@ -53,7 +53,8 @@ class CloudEventWriterTest {
             {"specversion":"1.0","id":"holdfast:Order%7C17/3/e1","source":"shop",\
             "subject":"Order|17","type":"Placed",\
             "time":"1970-01-01T00:00:00Z","userid":"zoe","correlationid":"c1","causationid":"c2",\
-            "region":4,"holdfasttags":"[\\"blue\\",\\"gift\\"]","data":{"amount":30}}\
+            "region":4,"holdfasttags":"[\\"blue\\",\\"gift\\"]",\
+            "holdfastconverted":"unversioned","data":{"amount":30}}\
             """);
   }
 
@@ -192,7 +193,7 @@ class CloudEventWriterTest {
             "type":"Placed","time":"1970-01-01T00:00:00Z","holdfastmetadata":\
             "{\\"data_base64\\":true,\\"datacontenttype\\":\\"text/xml\\",\\"dataschema\\":\\"not a URI\\",\
             \\"id\\":\\"mine\\",\\"price\\":1.5,\\"time\\":\\"yesterday\\",\
-            \\"traceParent\\":\\"00-1\\"}","data":{"amount":30}}\
+            \\"traceParent\\":\\"00-1\\"}","holdfastconverted":"unversioned","data":{"amount":30}}\
             """);
   }
 }

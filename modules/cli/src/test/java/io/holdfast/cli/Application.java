@@ -33,6 +33,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
+import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 
 /** A cluster of one node with an event store. Two of them take their streams from each other. */
 public record Application(ActorSystem<Void> system, EventStore store) implements AutoCloseable {
@@ -165,6 +167,12 @@ public record Application(ActorSystem<Void> system, EventStore store) implements
           .as("feed of " + stream)
           .containsExactlyElementsOf(versions);
     }
+  }
+
+  @SuppressWarnings("unchecked")
+  public DurableStateUpdateStore<String> states() {
+    return DurableStateStoreRegistry.get(system)
+        .getDurableStateStoreFor(DurableStateUpdateStore.class, "holdfast.durable-state-store");
   }
 
   public static <T> T get(CompletionStage<T> stage) throws Exception {

@@ -153,6 +153,7 @@ class CommandsTest {
             mapper.readTree(
                 new CloudEventWriter(mapper)
                     .write(get(node.store().readStream("Order|1")).events().get(0))
+                    .without(CloudEventWriter.CONVERTED)
                     .toString()));
 
     assertThat(tool.run("stream", "export", "Moved|1", "--from", "9", "--to", "12").out().lines())

@@ -86,10 +86,16 @@ public final class DurableStateStorage {
    *     and this write has stored nothing and never will
    */
   public CompletionStage<OptionalLong> write(DurableStateRow row, Duration timeout, WriteLog log) {
+    return write(row, row.revision() - 1, timeout, log);
+  }
+
+  /** The same for a copy, which skips the revisions after the {@code previous} one. */
+  public CompletionStage<OptionalLong> write(
+      DurableStateRow row, long previous, Duration timeout, WriteLog log) {
     return connection.change(() ->
         new DurableStateWrite(
                 row,
-                writeId -> connection.guarded(all -> all.durableStates().write(row, writeId)),
+                writeId -> connection.guarded(all -> all.durableStates().write(row, previous, writeId)),
                 connection::isClosed,
                 Clocks.system(),
                 timeout)

@@ -45,6 +45,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
@@ -434,6 +435,17 @@ public final class ShardedStreams implements Streams {
   @Override
   public CompletionStage<Long> era() {
     return storage.recentEra();
+  }
+
+  @Override
+  public CompletionStage<Void> requireServed(Predicate<String> isSelected) {
+    return fromStorage(
+        storage
+            .admitStream(Fitness.ANY_STREAM, /* isWrite= */ false) // Renews stale findings.
+            .thenCompose(era ->
+                Stages.oneByOne(
+                    storage.fitness().refusedStreams().stream().filter(isSelected).toList(),
+                    id -> storage.admitStream(id, /* isWrite= */ false))));
   }
 
   private CompletionStage<Void> admitAnyStream() {

@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +109,11 @@ public interface Streams {
    */
   default CompletionStage<Long> era() {
     return CompletableFuture.completedFuture(0L);
+  }
+
+  /** Fails like a read of one of the selected streams, if nodes refuse it, as after a loss. */
+  default CompletionStage<Void> requireServed(Predicate<String> isSelected) {
+    return CompletableFuture.completedFuture(null);
   }
 
   /** Reads events directly from storage, without asking the stream's actor. */

@@ -70,7 +70,7 @@ public final class EventLines {
     // A compressed payload has its original content type in the parameter "content".
     String contentType =
         stored.isJson() ? stored.contentType() : stored.parameter("content").orElseThrow();
-    return writer.write(
+    return asStored(
         ImportedJson.naming(contentType, event(row, data.id(), data.type(), payload, metadata)));
   }
 
@@ -109,7 +109,11 @@ public final class EventLines {
 
   private ObjectNode cloudEvent(
       EventRow row, String id, String type, Object payload, EventMetadata metadata) {
-    return writer.write(event(row, id, type, payload, metadata));
+    return asStored(event(row, id, type, payload, metadata));
+  }
+
+  private ObjectNode asStored(StreamDomainEvent<?> event) {
+    return writer.write(event).without(CloudEventWriter.CONVERTED);
   }
 
   private static StreamDomainEvent<?> event(

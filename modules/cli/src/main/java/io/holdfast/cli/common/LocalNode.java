@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.DurableStateStorage;
 import io.holdfast.internal.cassandra.LockHolder;
 import io.holdfast.internal.cassandra.ReadOnlyUse;
 import io.holdfast.internal.cassandra.SnapshotStorage;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.setup.Setup;
@@ -128,6 +130,10 @@ public final class LocalNode implements AutoCloseable {
     return new SnapshotStorage(system, store, READ_MEMORY_TIMEOUT);
   }
 
+  public DurableStateStorage states() {
+    return new DurableStateStorage(system, store);
+  }
+
   public SubjectKeyStore subjectKeys() {
     return new SubjectKeyStorage(system, store);
   }
@@ -161,13 +167,19 @@ public final class LocalNode implements AutoCloseable {
    * Reads of its rows succeed all the same.
    */
   public Optional<StorageException> refusalOf(String streamId) {
-    return storage().fitness().refusal(Fitness.Access.STREAM_READ, streamId);
+    return fitness().refusal(Fitness.Access.STREAM_READ, streamId);
+  }
+
+  /** The start of the connection reads the recorded losses. */
+  private Fitness fitness() {
+    Answers.get(storage().connect());
+    return storage().fitness();
   }
 
   /** Why nodes refuse one of the selected streams. A scan would miss those without a row. */
   public Optional<StorageException> refusalAmong(Predicate<String> isSelected) {
     return refusalOf(
-        storage().fitness().refusedStreams().stream()
+        fitness().refusedStreams().stream()
             .filter(isSelected)
             .findFirst()
             .orElse(Fitness.ANY_STREAM));
@@ -182,9 +194,9 @@ public final class LocalNode implements AutoCloseable {
         Clocks.system());
   }
 
-  /** The events of all streams. */
+  /** The events of all streams and persistent actors. */
   public StreamReader feed() {
-    return new StreamReader(system, store);
+    return StreamReader.ofAll(system, store, CompletableFuture::toCompletableFuture);
   }
 
   public SubscriptionOperations operations() {

@@ -107,6 +107,13 @@ public final class Reads extends Pace {
     return get(reader -> reader.readOwnership(persistenceId));
   }
 
+  /** The stream's highest sequence number; 0 if the stream was never created. */
+  public long version(String persistenceId) {
+    return owner(persistenceId)
+        .map(owner -> get(reader -> reader.readHighestSequenceNr(persistenceId, owner)))
+        .orElse(0L);
+  }
+
   /** The rows of several streams in {@code streams}. Streams that have none are left out. */
   public Map<String, StreamOwnership> owners(Collection<String> persistenceIds) {
     Map<String, StreamOwnership> owners = new HashMap<>();

@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "copy",
     description =
-        "Copies all streams and snapshots to another keyspace, and compares them. If it was"
-            + " interrupted, or if there are new events, the same command copies the rest.")
+        "Copies all streams, snapshots, durable states and subscriptions to another keyspace. If it"
+            + " was interrupted, or if there are new events, the same command copies the rest.")
 public final class CopyCommand extends KeyspaceCommand {
   @Option(
       names = "--to-keyspace",
@@ -54,7 +54,7 @@ public final class CopyCommand extends KeyspaceCommand {
     }
     try (KeyspaceReader target = connection().with(toConfig, toContactPoints, toKeyspace).open()) {
       confirmation.require(
-          "All streams and snapshots of keyspace '%s' are copied to keyspace '%s'."
+          "Keyspace '%s' is copied to keyspace '%s'."
               .formatted(source.keyspace(), target.keyspace()),
           this::tell);
       KeyspaceCopy copy =

@@ -20,8 +20,10 @@ import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.fence.StreamOwnership;
+import io.holdfast.internal.fitness.Fitness;
 import io.holdfast.internal.reserved.ReservedSubjects;
 import io.holdfast.internal.serialization.ErasureLog;
+import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import java.util.BitSet;
@@ -39,8 +41,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Copies the keys of all subjects, all streams, and then the latest snapshot of each persistent
- * actor. An instance can run only once.
+ * Copies the keys of all subjects, all streams, their snapshots, the durable states, and the
+ * subscriptions. An instance can run only once.
  *
  * <p>This is the work of {@code holdfast copy}. A <em>subject</em> is a person whose payloads are
  * encrypted with a key of their own. The target may have the result of an earlier run, so each pass
@@ -61,8 +63,10 @@ final class KeyspaceCopy {
   private final LongAdder streams = new LongAdder();
   private final LongAdder events = new LongAdder();
   private final LongAdder snapshots = new LongAdder();
+  private final LongAdder states = new LongAdder();
+  private volatile List<String> toRebuild = List.of();
 
-  /** Why the target does not have a whole stream, by its id. */
+  /** Why the target lacks a stream or something else, by its id. */
   private final SortedMap<String, String> problems = new ConcurrentSkipListMap<>();
 
   KeyspaceCopy(Reads source, Reads target) {
@@ -84,42 +88,93 @@ final class KeyspaceCopy {
         streams.sum(),
         events.sum(),
         snapshots.sum(),
+        states.sum(),
+        toRebuild,
         new TreeMap<>(problems));
   }
 
   void run(int threads, Consumer<String> progress) {
     try (LocalNode from = LocalNode.startToRead(source.keyspace());
-        WritingNode to = WritingNode.start(target)) {
-      StreamCopy copy = new StreamCopy(from, source, to);
-      PassRunner runner = new PassRunner(source, threads, progress);
-      ErasureLog erasures = new ErasureLog(to.node().subjectKeys());
-      List<Pass> passes =
-          List.of(
-              overRows(
-                  "Keys of subjects",
-                  source,
-                  source.keyspace()::scanSubjectKeys,
-                  key -> copyKey(to.node().subjectKeys(), erasures, key)),
-              overRows(
-                  "Streams",
-                  source,
-                  source.keyspace()::scanStreams,
-                  stream -> copyStream(copy, stream)),
-              overRows(
-                  "Deleted snapshots",
-                  target,
-                  target.keyspace()::scanLatestSnapshots,
-                  copied -> deleteSnapshots(to, copied)),
-              overRows(
-                  "Snapshots",
-                  source,
-                  source.keyspace()::scanLatestSnapshots,
-                  latest -> copySnapshot(from, to, latest)));
-      Runnable heartbeat = to::maintain;
-      for (Pass pass : passes) {
-        runner.run(pass, /* done= */ new BitSet(), /* isEnough= */ () -> false, heartbeat);
+        LocalNode into = LocalNode.start(target.keyspace())) {
+      reportLosses(from);
+      SubscriptionCopy subscriptions = new SubscriptionCopy(from, into);
+      subscriptions.hold();
+      toRebuild = subscriptions.leftOut();
+      try (WritingNode to = WritingNode.start(target)) {
+        PassRunner runner = new PassRunner(source, threads, progress);
+        for (Pass pass : passes(from, to)) {
+          runner.run(pass, /* done= */ new BitSet(), /* isEnough= */ () -> false, to::maintain);
+        }
+      }
+      reportLosses(from); // Nodes may have recorded one meanwhile.
+      // The writer's log has ended, so the end of the feed is after all copied events.
+      for (String name : subscriptions.held()) {
+        progress.accept("Placing subscription '%s'".formatted(name));
+        place(subscriptions, name);
       }
     }
+  }
+
+  private List<Pass> passes(LocalNode from, WritingNode to) {
+    StreamCopy copy = new StreamCopy(from, source, to);
+    StateCopy stateCopy = new StateCopy(from, to);
+    ErasureLog erasures = new ErasureLog(to.node().subjectKeys());
+    return List.of(
+        overRows(
+            "Keys of subjects",
+            source,
+            source.keyspace()::scanSubjectKeys,
+            key -> copyKey(to.node().subjectKeys(), erasures, key)),
+        overRows(
+            "Streams", source, source.keyspace()::scanStreams, stream -> copyStream(copy, stream)),
+        overRows(
+            "Deleted snapshots",
+            target,
+            target.keyspace()::scanLatestSnapshots,
+            copied -> deleteSnapshots(to, copied)),
+        overRows(
+            "Snapshots",
+            source,
+            source.keyspace()::scanLatestSnapshots,
+            latest -> copySnapshot(from, to, latest)),
+        overRows(
+            "Snapshots of streams",
+            source,
+            source.keyspace()::scanStreamSnapshots,
+            found -> found.ifPresent(key -> copyStreamSnapshot(from, to, key))),
+        overRows(
+            "Durable states",
+            source,
+            source.keyspace()::scanStateIds,
+            id -> retryOrReport("durable state " + id, () -> states.add(stateCopy.run(id) ? 1 : 0))));
+  }
+
+  /**
+   * A refused stream looks whole, and the target would serve it without its lost events.
+   *
+   * @throws DamageException if nodes refuse all streams
+   */
+  private void reportLosses(LocalNode from) {
+    Optional<StorageException> ofAll = from.refusalOf(Fitness.ANY_STREAM);
+    if (ofAll.isPresent()) {
+      throw new DamageException(
+          /* persistenceId= */ null, "The keyspace is not copied. " + ofAll.get().getMessage());
+    }
+    for (String id : from.storage().fitness().refusedStreams()) {
+      from.refusalOf(id).ifPresent(refusal -> addProblem(id, String.valueOf(refusal.getMessage())));
+    }
+  }
+
+  private void place(SubscriptionCopy subscriptions, String name) {
+    Optional<String> problem;
+    try {
+      problem = subscriptions.place(name);
+    } catch (CancellationException e) {
+      throw e;
+    } catch (RuntimeException e) { // such as an offset that the feed refuses
+      problem = Optional.of(String.valueOf(e.getMessage()));
+    }
+    problem.ifPresent(why -> addProblem("subscription " + name, "paused in the target: " + why));
   }
 
   private static <T> Pass overRows(
@@ -154,10 +209,10 @@ final class KeyspaceCopy {
   }
 
   private void copyStream(StreamCopy copy, StoredStream stream) {
-    if (stream.owner().isEmpty()) {
-      return; // The stream has a row, but was never created.
-    }
     String id = stream.persistenceId();
+    if (stream.owner().isEmpty() || problems.containsKey(id)) {
+      return; // The stream has a row but was never created, or it has a recorded loss.
+    }
     retryOrReport(
         id,
         () -> {
@@ -242,6 +297,22 @@ final class KeyspaceCopy {
             Answers.get(from.snapshots().load(id, missing, row -> save(to, row)));
           }
         });
+  }
+
+  /** Most are caches. But a process keeps the payloads of its waiting events in them. */
+  private void copyStreamSnapshot(LocalNode from, WritingNode to, SerializedSnapshot.Key key) {
+    String id = key.streamId();
+    if (problems.containsKey(id)) {
+      return;
+    }
+    retryOrReport(
+        id,
+        () ->
+            Answers.get(from.storage().with(tables -> tables.streamSnapshots().read(key)))
+                .filter(snapshot -> snapshot.version() <= target.version(id))
+                .ifPresent(snapshot ->
+                    Answers.get(
+                        to.storage().with(tables -> tables.streamSnapshots().save(snapshot)))));
   }
 
   private CompletionStage<Void> save(WritingNode to, Optional<SnapshotRow> row) {

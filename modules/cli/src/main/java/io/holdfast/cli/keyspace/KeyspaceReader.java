@@ -474,6 +474,15 @@ public final class KeyspaceReader implements AutoCloseable {
     return tables.streamSnapshots().isChanged(key);
   }
 
+  /** The ids of the durable states in a range. */
+  public TableScan<String> scanStateIds(TokenRange range) {
+    return scanRange(
+        DurableStatesTable.SCAN,
+        range,
+        "scan durable states",
+        row -> String.valueOf(row.getString("persistence_id")));
+  }
+
   /** For each durable state in a range, its revision if that does not match its checksum. */
   public TableScan<Optional<DurableStateRow>> scanChangedStates(TokenRange range) {
     return scanRange(

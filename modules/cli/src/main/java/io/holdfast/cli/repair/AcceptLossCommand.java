@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
-import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.cassandra.schema.DamageRecord.Entry;
 import java.util.List;
@@ -37,6 +36,6 @@ public final class AcceptLossCommand extends LossCommand {
             .formatted(id, losses.get(0).finding());
     Accepted result = accept(keyspace, Set.of(id), losses, question).get(0);
     print(result, result::print);
-    return ExitCode.FINE;
+    return exitCode();
   }
 }

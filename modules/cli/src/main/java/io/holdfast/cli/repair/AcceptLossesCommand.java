@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
-import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.cli.verify.Finding;
@@ -41,7 +40,7 @@ public final class AcceptLossesCommand extends LossCommand {
             .formatted(Plural.of(streams.size(), "stream"));
     List<Accepted> results = accept(keyspace, streams, losses, question);
     print(results, out -> results.forEach(one -> one.print(out)));
-    return ExitCode.FINE;
+    return exitCode();
   }
 
   /** The nodes refuse all streams, so no write is in flight. */
@@ -52,9 +51,17 @@ public final class AcceptLossesCommand extends LossCommand {
           "Nothing was changed, since the verification has stopped at its limit of %s. Restore a backup, or stop all nodes and run `holdfast return-to-service`."
               .formatted(Plural.of(report.findings().size(), "finding")));
     }
-    return report.findings().stream()
-        .filter(finding -> LOSSES.contains(finding.kind()))
-        .map(Finding::subject)
-        .collect(Collectors.toCollection(LinkedHashSet::new));
+    Set<String> streams =
+        report.findings().stream()
+            .filter(finding -> LOSSES.contains(finding.kind()))
+            .map(Finding::subject)
+            .collect(Collectors.toCollection(LinkedHashSet::new));
+    report.findings().stream()
+        .filter(finding -> finding.kind().isDamage() && !streams.contains(finding.subject()))
+        .forEach(finding ->
+            tellOfDamage(
+                "This damage stays, and `holdfast verify` names its remedy: %s: %s"
+                    .formatted(finding.kind(), finding)));
+    return streams;
   }
 }

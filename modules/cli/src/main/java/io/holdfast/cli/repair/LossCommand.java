@@ -2,6 +2,7 @@
 package io.holdfast.cli.repair;
 
 import io.holdfast.cli.common.Confirmation;
+import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.common.Plural;
@@ -9,10 +10,14 @@ import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.ScanOptions;
 import io.holdfast.cli.common.WritingNode;
+import io.holdfast.cli.copy.EventReads;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.schema.DamageRecord.Entry;
 import io.holdfast.internal.cassandra.schema.DamageRecord.Kind;
+import io.holdfast.internal.errors.DamageException;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.fence.SettledStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,6 +51,17 @@ abstract class LossCommand extends KeyspaceCommand {
 
   @Mixin ScanOptions scan = new ScanOptions();
   @Mixin private Confirmation confirmation = new Confirmation();
+  private boolean leavesDamage;
+
+  /** Reports damage that the command does not remove. */
+  final void tellOfDamage(String text) {
+    leavesDamage = true;
+    tell(text);
+  }
+
+  final int exitCode() {
+    return leavesDamage ? ExitCode.NEGATIVE : ExitCode.FINE;
+  }
 
   /** The losses that nodes have recorded. Throws unless they can be accepted. */
   static List<Entry> readLosses(KeyspaceReader keyspace) {
@@ -68,7 +84,22 @@ abstract class LossCommand extends KeyspaceCommand {
     confirmation.require(question, this::tell);
     try (WritingNode node =
         WritingNode.startForRepair(new Reads(keyspace, scan.maxRowsPerSecond()))) {
-      return accept(node, streams, losses);
+      List<Accepted> results = accept(node, streams, losses);
+      streams.forEach(stream -> checkReadable(node, stream));
+      return results;
+    }
+  }
+
+  /** Only a loss at the end can be accepted, and a stream may also lack earlier events. */
+  private void checkReadable(WritingNode node, String stream) {
+    try {
+      SettledStream settled = node.node().settled(stream);
+      new EventReads(node.storage(), node.reads())
+          .forEachPage(stream, settled.deletedTo() + 1, settled.sequenceNr(), _ -> node.maintain());
+    } catch (StorageException e) {
+      tellOfDamage(
+          "Stream '%s' cannot be read: %s. See docs/operations/recovery.md, \"Damaged streams\""
+              .formatted(stream, DamageException.in(e).orElseThrow(() -> e).getMessage()));
     }
   }
 
@@ -85,10 +116,6 @@ abstract class LossCommand extends KeyspaceCommand {
               node, stream, recorded.getOrDefault(stream, List.of()), logs.of(stream));
       if (loss.hasLostItsEnd() || recorded.containsKey(stream)) {
         givenUp.put(loss, loss.givenUp());
-      } else {
-        tell(
-            "Stream '%s' lacks earlier events, so its reads fail there: see docs/operations/recovery.md, \"Damaged streams\""
-                .formatted(stream));
       }
     }
     givenUp.forEach((loss, own) -> save(loss.id, own));
@@ -98,7 +125,7 @@ abstract class LossCommand extends KeyspaceCommand {
     givenUp.forEach((loss, own) -> {
       List<String> others = parts.beside(loss.id, own);
       if (!others.isEmpty()) {
-        tell(
+        tellOfDamage(
             "Stream '%s' has lost its part of a transaction. The other parts stay in '%s', so correct these streams"
                 .formatted(loss.id, String.join("', '", others)));
       }

@@ -114,8 +114,7 @@ public final class RepairCommand extends KeyspaceCommand {
       tell(
           "No node starts until this command has ended. If you interrupt it, run it again, or run `holdfast unlock`.");
       if (restored) {
-        EmptyTables.of(new Reads(keyspace)).describe(this::tell);
-        safeguards(new Reads(keyspace)).requireTransactions();
+        checkLoad(new Reads(keyspace));
       }
       // A failure between beginChanges and finish leaves the half-changed store locked.
       int exitCode = verifyAndMend(keyspace, consent, locked::beginChanges);
@@ -123,11 +122,22 @@ public final class RepairCommand extends KeyspaceCommand {
         ExclusiveUse.acceptLoss(keyspace, consent.events());
       }
       if (restored) {
+        EmptyTables.accept(new Reads(keyspace));
         locked.finishRestore();
       } else {
         locked.finish();
       }
       return exitCode;
+    }
+  }
+
+  private void checkLoad(Reads reads) {
+    EmptyTables empty =
+        EmptyTables.of(reads, new PassRunner(reads, options.scan().threads(), this::tell));
+    empty.describe(this::tell);
+    safeguards(reads).requireTransactions();
+    if (!force) {
+      empty.requireOnly(List.of());
     }
   }
 

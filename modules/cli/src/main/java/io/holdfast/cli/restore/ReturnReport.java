@@ -25,7 +25,7 @@ record ReturnReport(
     String storeId,
     Optional<CutRecord> cut,
     RemovedEvents removed,
-    SortedMap<String, String> subscriptions,
+    SubscriptionResets.Remaining subscriptions,
     SortedMap<String, Long> overdueDeadlines,
     boolean hasSubjects,
     Report verified) {
@@ -38,6 +38,11 @@ record ReturnReport(
     return losses().isEmpty() && !verified.hasDamage() && !verified.endedEarly();
   }
 
+  /** Whether only routine tasks remain. */
+  boolean isDone() {
+    return isWhole() && subscriptions.notReset().isEmpty();
+  }
+
   ObjectNode toJson() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("storeId", storeId);
@@ -47,7 +52,7 @@ record ReturnReport(
     removed.files().forEach(json.putArray("savedFiles")::add);
     overdueDeadlines.forEach(json.putObject("overdueDeadlines")::put);
     losses().forEach(json.putObject("inexactStreams")::put);
-    subscriptions.forEach(json.putObject("subscriptions")::put);
+    subscriptions.tasks().forEach(json.putObject("subscriptions")::put);
     json.set("verified", verified.toJson());
     return json;
   }
@@ -77,7 +82,7 @@ record ReturnReport(
       out.println(
           "  Check the last transactions before the loss: one may be in only some of its streams.");
     }
-    subscriptions.forEach(
+    subscriptions.tasks().forEach(
         (name, task) -> out.println(Printable.of("  Subscription '%s': %s".formatted(name, task))));
     overdueDeadlines.forEach((manager, count) ->
         out.println(

@@ -72,7 +72,7 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
       paramLabel = "TABLE",
       split = ",",
       description =
-          "Confirms that the backup has no rows of this table, although it had some before prepare-restore.")
+          "Confirms that the backup has no rows of this table, although it seems to have had some.")
   private List<String> allowedEmpty = new ArrayList<>();
 
   @Option(
@@ -125,7 +125,7 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
       // If the run is killed before this, the next one must name the same losses and files.
       report.cut().ifPresent(it -> it.at(Stage.DONE).store(readsOf(keyspace)));
       locked.finishRestore();
-      return report.isWhole() ? ExitCode.FINE : ExitCode.NEGATIVE;
+      return report.isDone() ? ExitCode.FINE : ExitCode.NEGATIVE;
     }
   }
 
@@ -180,7 +180,7 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
       RestoredRepair repair = repairOf(after, locked);
       repair.runOnce();
       tell("Resetting the subscriptions");
-      SortedMap<String, String> remaining = new SubscriptionResets(after).run();
+      SubscriptionResets.Remaining remaining = new SubscriptionResets(after).run();
       Report verified = repair.runUntilDone();
       return new ReturnReport(
           storeId,
@@ -198,7 +198,7 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
   }
 
   private void checkLoad(Reads reads, PassRunner runner) {
-    EmptyTables empty = EmptyTables.of(reads);
+    EmptyTables empty = EmptyTables.of(reads, runner);
     empty.describe(this::tell);
     if (!force) {
       empty.requireOnly(allowedEmpty);

@@ -15,8 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Gives all subscriptions a place in the feed again, after the store has got a new id. No node may
@@ -31,9 +33,16 @@ record SubscriptionResets(Reads reads) {
         .toList();
   }
 
-  /** Returns what remains for a person, by subscription. */
-  SortedMap<String, String> run() {
-    SortedMap<String, String> remaining = new TreeMap<>();
+  /**
+   * What remains for a person.
+   *
+   * @param tasks by subscription
+   * @param notReset the subscriptions that cannot run until their task is done
+   */
+  record Remaining(SortedMap<String, String> tasks, Set<String> notReset) {}
+
+  Remaining run() {
+    Remaining remaining = new Remaining(new TreeMap<>(), new TreeSet<>());
     List<String> names = names();
     if (names.isEmpty() || !reads.keyspace().hasFeed()) {
       return remaining;
@@ -41,7 +50,13 @@ record SubscriptionResets(Reads reads) {
     FeedOffset beginning = hasTrimmedLogs() ? FeedOffset.streamsFirst() : FeedOffset.beginning();
     try (LocalNode node = LocalNode.start(reads.keyspace())) {
       for (String name : names) {
-        reset(node.subscriptions(), name, beginning).ifPresent(task -> remaining.put(name, task));
+        SubscriptionStore store = node.subscriptions();
+        Subscription before = reads.get(keyspace -> store.find(name)).orElseThrow();
+        Optional<String> obstacle = obstacle(name, before);
+        obstacle.ifPresent(_ -> remaining.notReset().add(name));
+        obstacle
+            .or(() -> reset(store, name, before, beginning))
+            .ifPresent(task -> remaining.tasks().put(name, task));
       }
     }
     return remaining;
@@ -54,14 +69,12 @@ record SubscriptionResets(Reads reads) {
                 > LogRow.FIRST_POSITION);
   }
 
-  private Optional<String> reset(SubscriptionStore store, String name, FeedOffset beginning) {
-    Subscription before = reads.get(keyspace -> store.find(name)).orElseThrow();
+  private Optional<String> obstacle(String name, Subscription before) {
     Optional<Retirement> retirement = Retirement.in(before.build());
     if (retirement.isPresent()) {
       return Optional.of(
           "It was not reset, since %s. Then reset it.".formatted(retirement.get().explanation()));
     }
-    Optional<Build.Stored> build = Build.Stored.in(before);
     Optional<String> manager = ManagerStreams.ofSubscription(name);
     if (manager.isPresent() && !hasDecisions(manager.get())) {
       return Optional.of(
@@ -69,6 +82,13 @@ record SubscriptionResets(Reads reads) {
               + " which the manager had worked, or at which it should begin: holdfast subscriptions reset %s --to TIME --force"
                   .formatted(name));
     }
+    return Optional.empty();
+  }
+
+  private Optional<String> reset(
+      SubscriptionStore store, String name, Subscription before, FeedOffset beginning) {
+    Optional<Build.Stored> build = Build.Stored.in(before);
+    Optional<String> manager = ManagerStreams.ofSubscription(name);
     if (before.isRescaling()) {
       reads.get(keyspace -> store.setNextInstances(name, before, 0));
     }
@@ -96,16 +116,9 @@ record SubscriptionResets(Reads reads) {
   private void forgetLostParkedEvents(SubscriptionStore store, String name, int partition) {
     Map<String, Long> versions = new HashMap<>();
     for (ParkedEvent parked : reads.get(keyspace -> store.parked(name, partition))) {
-      if (parked.version() > versions.computeIfAbsent(parked.streamId(), this::versionOf)) {
+      if (parked.version() > versions.computeIfAbsent(parked.streamId(), reads::version)) {
         reads.get(keyspace -> store.removeParked(name, parked));
       }
     }
-  }
-
-  private long versionOf(String streamId) {
-    return reads
-        .owner(streamId)
-        .map(owner -> reads.get(keyspace -> keyspace.readHighestSequenceNr(streamId, owner)))
-        .orElse(0L);
   }
 }

@@ -7,6 +7,7 @@ import io.holdfast.cli.common.HoldfastCommand;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.keyspace.AllReplicas;
 import io.holdfast.cli.keyspace.DatacenterSwitch;
+import io.holdfast.internal.lock.LockState;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,7 +49,13 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
           replicas,
           "switch-datacenter",
           () -> confirmation.require(effect, this::tell),
-          locked -> change.run(),
+          locked -> {
+            change.run();
+            if (lost && !change.from().equals(change.to())) {
+              // New events would reuse the lost ones' versions, and readers would skip them.
+              locked.awaitStep(LockState.RETURN);
+            }
+          },
           this::tell);
       print(
           new Switched(replicas.keyspace(), change.from(), change.to()),

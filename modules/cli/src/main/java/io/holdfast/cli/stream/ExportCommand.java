@@ -12,12 +12,10 @@ import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.errors.DamageException;
-import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.Set;
 import java.util.Stack;
 import java.util.concurrent.atomic.AtomicLong;
@@ -111,8 +109,9 @@ final class ExportCommand extends OneStreamCommand {
         tell("Nothing was exported: the export is incomplete, so its files are deleted.");
         throw e;
       }
+      // After a refusal, the export stays, because it may be the rescue of what is left.
       int exitCode =
-          exitCode(node.refusalAmong(id -> isIdFile ? listed.contains(id) : id.startsWith(id())));
+          exitCodeAfter(node.refusalAmong(id -> isIdFile ? listed.contains(id) : id.startsWith(id())));
       String keyspace = node.reads().keyspace().keyspace();
       if (!unknown.isEmpty()) {
         return absent(
@@ -132,12 +131,6 @@ final class ExportCommand extends OneStreamCommand {
       print(result, result::print);
       return exitCode;
     }
-  }
-
-  /** The export stays, because it may be the rescue of what is left. */
-  private int exitCode(Optional<StorageException> refusal) {
-    refusal.ifPresent(reason -> tell("The export may lack events: " + reason.getMessage()));
-    return refusal.isPresent() ? ExitCode.NEGATIVE : ExitCode.FINE;
   }
 
   @Override
@@ -170,6 +163,6 @@ final class ExportCommand extends OneStreamCommand {
       }
       throw e;
     }
-    return exitCode(node.refusalOf(id()));
+    return ExitCode.FINE;
   }
 }

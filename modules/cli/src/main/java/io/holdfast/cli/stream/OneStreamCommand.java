@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.stream;
 
+import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Reads;
@@ -28,7 +29,8 @@ abstract class OneStreamCommand extends KeyspaceCommand {
       return absent(whyMissing(reads));
     }
     try (LocalNode node = LocalNode.startToRead(keyspace)) {
-      return run(node, owner.get());
+      int exitCode = run(node, owner.get());
+      return exitCode == ExitCode.FINE ? exitCodeAfter(node.refusalOf(id)) : exitCode;
     }
   }
 

@@ -2,7 +2,6 @@
 package io.holdfast.cli.stream;
 
 import io.holdfast.cli.common.EventLines;
-import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.TimeArgument;
@@ -107,9 +106,9 @@ public final class SearchCommand extends KeyspaceCommand {
         }
         page = printNext(node, query, page);
       }
+      tell("Searched from %s to %s: %s.".formatted(from, query.to(), counts()));
+      return exitCodeAfter(node.refusalAmong(filter::includesStream));
     }
-    tell("Searched from %s to %s: %s.".formatted(from, query.to(), counts()));
-    return ExitCode.FINE;
   }
 
   private SearchPage<EventRow> printNext(

@@ -6,17 +6,23 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.common.Answers;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
+import io.holdfast.cli.common.PassRunner;
+import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.cli.restore.EmptyTables;
 import io.holdfast.cli.restore.LoadedTables;
 import io.holdfast.internal.cassandra.startup.Durability;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /**
  * Checks a keyspace, and warns if a setting of Cassandra, such as {@code commitlog_sync}, can lose
- * events. The exit code is {@link ExitCode#NEGATIVE} after damage, or if nodes would refuse to
- * start with that setting.
+ * events. The exit code is {@link ExitCode#NEGATIVE} after damage, after a restore that has left
+ * a table out, or if nodes would refuse to start with that setting.
  */
 @Command(
     name = "verify",
@@ -43,10 +49,13 @@ public final class VerifyCommand extends KeyspaceCommand {
     sync.modes().forEach(json.putObject("commitLogSync")::put);
     ArrayNode warnings = json.putArray("warnings");
     sync.problem().ifPresent(warnings::add);
-    boolean isUncut = LoadedTables.of(new Reads(keyspace)).areUnused();
+    Reads reads = new Reads(keyspace);
+    boolean isUncut = LoadedTables.of(reads).areUnused();
     if (isUncut) {
       warnings.add(UNCUT_BACKUP);
     }
+    List<String> problems = problemsBeyondRows(reads);
+    problems.forEach(json.putArray("problems")::add);
     print(
         json,
         out -> {
@@ -56,8 +65,24 @@ public final class VerifyCommand extends KeyspaceCommand {
             out.println("Warning: " + UNCUT_BACKUP + ".");
           }
           report.print(out);
+          problems.forEach(problem -> out.println(Printable.of("Damage: " + problem + ".")));
         });
     boolean nodesRefuseToStart = keyspace.requiresCommitLogSync() && sync.problem().isPresent();
-    return report.hasDamage() || nodesRefuseToStart ? ExitCode.NEGATIVE : ExitCode.FINE;
+    return report.hasDamage() || !problems.isEmpty() || nodesRefuseToStart
+        ? ExitCode.NEGATIVE
+        : ExitCode.FINE;
+  }
+
+  /** The losses of which only the table {@code settings} may know. */
+  private List<String> problemsBeyondRows(Reads reads) {
+    Optional<String> ofRestore =
+        EmptyTables.doubt(reads, new PassRunner(reads, options.scan().threads(), this::tell));
+    Stream<String> recorded =
+        reads.get(keyspace -> keyspace.damage().read()).stream()
+            .filter(loss -> loss.isLoss() && reads.version(loss.subject()) < loss.sequenceNr())
+            .map(loss ->
+                "nodes have recorded that stream '%s' %s. See docs/operations/recovery.md, \"Damaged streams\""
+                    .formatted(loss.subject(), loss.finding()));
+    return Stream.concat(ofRestore.stream(), recorded).distinct().toList();
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.Application;
+import io.holdfast.cli.Application.Total;
 import io.holdfast.cli.Diary;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
@@ -17,7 +18,9 @@ import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamMetadata;
+import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
@@ -36,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -154,6 +158,77 @@ class CopyTest {
             assertThat(erased.encrypted().isEmpty()).isTrue();
           });
     }
+  }
+
+  @Test
+  @Tag("cli")
+  void copiesDurableStatesAtTheirRevisions() throws Exception {
+    try (Application original = Application.start(CASSANDRA.config(), source.keyspace());
+        Application copy = Application.start(CASSANDRA.config(), target.keyspace())) {
+      get(copy.store().ready());
+      var states = original.states();
+      var copies = copy.states();
+      for (int revision = 1; revision <= 3; revision++) {
+        get(states.upsertObject("cart", revision, "items: " + revision, "carts"));
+      }
+      get(states.upsertObject("gone", 1, "items: 1", "carts"));
+      assertThat(copy().code()).isEqualTo(ExitCode.FINE);
+      assertThat(get(copies.getObject("cart")))
+          .isEqualTo(new GetObjectResult<>(Optional.of("items: 3"), 3));
+
+      get(states.upsertObject("cart", 4, "items: 4", "carts"));
+      get(states.upsertObject("cart", 5, "items: 5", "carts"));
+      get(states.deleteObject("gone", 2));
+      get(states.upsertObject("brief", 1, "items: 1", "carts"));
+      get(states.deleteObject("brief", 2));
+      assertThat(copy().json().path("states").asInt()).isEqualTo(3);
+      String select = "SELECT JSON revision, stored_at, deleted, tag, payload FROM durable_states";
+      assertThat(rows(target, select)).hasSize(3).isEqualTo(rows(source, select));
+
+      get(copies.upsertObject("cart", 6, "of the copy", "carts"));
+      get(states.upsertObject("cart", 6, "of the original", "carts"));
+      Tool.Result refused = copy();
+      assertThat(refused.code()).isEqualTo(ExitCode.NEGATIVE);
+      assertThat(refused.json().get("problems").fieldNames())
+          .toIterable()
+          .containsExactly("durable state cart");
+      assertThat(get(copies.getObject("cart")).value()).contains("of the copy");
+    }
+    assertThat(target.run("verify").out()).contains("nothing found");
+  }
+
+  /** A process keeps the payload of a waiting event in a snapshot of its stream. */
+  @Test
+  @Tag("cli")
+  void copiesTheSnapshotsOfStreamsAndTheKindsOfTheirCuts() throws Exception {
+    try (Application original = Application.start(CASSANDRA.config(), source.keyspace());
+        Application copy = Application.start(CASSANDRA.config(), target.keyspace())) {
+      get(copy.store().ready());
+      for (String id : List.of("Truncated", "Limited", "Deleted", "Process")) {
+        original.append(id, 4);
+      }
+      get(original.store().truncateStream("Truncated", 3));
+      get(original.store().setStreamMetadata("Limited", StreamMetadata.none().withMaxCount(2)));
+      get(original.store().deleteStream("Deleted", ExpectedVersion.any()));
+      var snapshot = new StreamSnapshot<>("Process", "input-7", 1, 1, 4, new Total(700), null);
+      get(original.store().saveSnapshot(snapshot));
+      assertThat(copy().code()).isEqualTo(ExitCode.FINE);
+
+      String select =
+          "SELECT JSON deleted_to, truncated_to, limits_revision, properties FROM streams";
+      assertThat(rows(target, select)).isEqualTo(rows(source, select));
+      StreamInfo process = get(copy.store().getStreamInfo("Process"));
+      assertThat(get(copy.store().readSnapshot(process, "input-7", 1)))
+          .hasValueSatisfying(found -> assertThat((Object) found.state()).isEqualTo(new Total(700)));
+    }
+  }
+
+  private static List<String> rows(Tool keyspace, String select) {
+    return CASSANDRA
+        .session()
+        .execute(select.replace("FROM ", "FROM " + keyspace.keyspace() + "."))
+        .map(row -> row.getString(0))
+        .all();
   }
 
   private static StoredKey key(String subject, long createdAtMillis) {

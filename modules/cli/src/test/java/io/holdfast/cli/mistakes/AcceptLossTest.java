@@ -13,6 +13,7 @@ import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.CloudEventExport;
 import io.holdfast.eventstore.DamagedDataException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.FeedEvent;
@@ -142,6 +143,77 @@ class AcceptLossTest {
 
       scene.run(0, "stream accept-loss Account|1 -y --save-to " + folder);
       scene.run(0, many + "/after --prefix Account|");
+    }
+  }
+
+  @Test
+  void nothingPassesARecordedLossOnUntilItIsAccepted(@TempDir Path folder) throws Exception {
+    Scene target = new Scene(CASSANDRA);
+    try (TcpRelay relay = TcpRelay.start(CASSANDRA.contactPoint(), TcpRelay.Connection::plain);
+        Application node = scene.startBehind(relay);
+        Application copy = target.start()) {
+      get(copy.store().ready());
+      var accounts = Balance.on(node);
+      get(accounts.handle("Account|1", 100));
+      get(accounts.handle("Account|1", -80));
+      node.append("Other|1", 1);
+      node.append("Rowless|1", 1);
+      scene.execute("DELETE FROM KS.streams WHERE persistence_id = 'Rowless|1'");
+      loseLastEvent(node, relay, "Account|1", 2);
+      await().until(() -> scene.rows("settings").toString().contains("Rowless"));
+
+      String[] copying = {"copy", "-y", "--to-keyspace", target.tool.keyspace()};
+      Tool.Result copied = scene.tool.run(copying);
+      SoftAssertions softly = new SoftAssertions();
+      softly.assertThat(copied.code()).as("copy").isEqualTo(1);
+      softly.assertThat(copied.out()).contains("Account|1: ", "Rowless|1: ", "accept-loss");
+      softly.assertThat(target.rows("streams").toString()).doesNotContain("Account");
+      softly
+          .assertThatThrownBy(() -> export(node, FeedFilter.all()))
+          .hasCauseInstanceOf(DamagedDataException.class);
+      softly.assertThat(export(node, FeedFilter.all().entityType("Other"))).hasSize(1);
+      for (String line :
+          List.of("stream show Account|1", "stream history Account|1", "search --from 1h")) {
+        softly.assertThat(scene.tool.run(line.split(" ", -1)).code()).as(line).isEqualTo(1);
+      }
+      softly.assertAll();
+
+      scene.run(0, "streams accept-losses -y --save-to " + folder);
+      assertThat(scene.tool.run(copying).code()).isZero();
+      assertThat(copy.append("Account|1", 1)).isEqualTo(3);
+      assertThat(export(node, FeedFilter.all())).hasSize(3);
+    }
+  }
+
+  private static List<String> export(Application node, FeedFilter filter) throws Exception {
+    return get(CloudEventExport.lines(node.store(), filter).runWith(Sink.seq(), node.system()));
+  }
+
+  @Test
+  void verifyKnowsARecordedLossThatNoRowShows() throws Exception {
+    scene.fill("intact");
+    try (KeyspaceReader keyspace = scene.tool.open()) {
+      get(keyspace.damage().add(List.of(new Entry(Kind.LOST, 1, 5, "lacks 5", "intact"))));
+      scene.run(0, "verify");
+      get(keyspace.damage().add(List.of(new Entry(Kind.LOST, 1, 7, "lacks 7", "vanished"))));
+    }
+    assertThat(scene.run(1, "verify").out()).contains("stream 'vanished' lacks 7");
+  }
+
+  @Test
+  void failsIfAStreamStaysUnreadable(@TempDir Path folder) throws Exception {
+    try (TcpRelay relay = TcpRelay.start(CASSANDRA.contactPoint(), TcpRelay.Connection::plain);
+        Application node = scene.startBehind(relay)) {
+      for (int i = 0; i < 4; i++) {
+        node.append("holed", 1);
+      }
+      scene.execute(DELETE + " AND seq_nr = 2", "holed");
+      loseLastEvent(node, relay, "holed", 4);
+
+      assertThat(scene.run(1, "streams accept-losses -y --save-to " + folder).err())
+          .contains("Stream 'holed' cannot be read", "Damaged streams");
+      get(node.store().truncateStream("holed", 3));
+      assertThat(versions(node, "holed")).containsExactly(3L);
     }
   }
 
@@ -281,7 +353,7 @@ class AcceptLossTest {
                       AppendBatchInput.of("from", events), AppendBatchInput.of("to", events))));
       node.append("unrelated", 1);
       loseLastEvent(node, relay, "from", 1);
-      Tool.Result result = scene.run(0, "stream accept-loss from -y --json --save-to " + saved);
+      Tool.Result result = scene.run(1, "stream accept-loss from -y --json --save-to " + saved);
       assertThat(result.err()).contains("transaction", "'to'").doesNotContain("unrelated");
       assertThat(result.json().path("otherStreams").toString()).isEqualTo("[\"to\"]");
     }

@@ -120,7 +120,7 @@ class RandomLossesTest {
         deposit(first);
         loseLast(first);
         notice(first);
-        accept(first);
+        accept(0, first);
       }
       case PARTITION_OF_BUSY_STREAM -> {
         deposit(first);
@@ -130,14 +130,14 @@ class RandomLossesTest {
         }
         eventsOf(first).clear();
         notice(first);
-        accept(first);
+        accept(0, first);
       }
       case TRANSACTION -> {
         transfer(first, shuffled.get(1));
         scene.awaitCopy(first, eventsOf(first).lastKey());
         loseLast(first);
         notice(first);
-        assertThat(accept(first)).contains("'" + shuffled.get(1) + "'");
+        assertThat(accept(1, first)).contains("'" + shuffled.get(1) + "'");
       }
       case MANY_STREAMS -> {
         for (String stream : shuffled) {
@@ -196,9 +196,9 @@ class RandomLossesTest {
     }
   }
 
-  private String accept(String stream) {
+  private String accept(int code, String stream) {
     return scene
-        .run(0, "stream accept-loss -y --save-to %s %s".formatted(saved, stream))
+        .run(code, "stream accept-loss -y --save-to %s %s".formatted(saved, stream))
         .toString();
   }
 

@@ -7,6 +7,7 @@ import io.holdfast.cli.Application;
 import io.holdfast.cli.Diary;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
@@ -44,7 +45,7 @@ class UnfinishedRestoreTest {
       Diary.ask(diary, new Diary.Save(10));
       Diary.ask(diary, new Diary.Write(1));
       Diary.ask(diary, new Diary.Delete(4));
-      execute("INSERT INTO KS.durable_states (persistence_id, revision) VALUES ('cart', 1)");
+      Patience.get(node.states().upsertObject("cart", 1, "empty", ""));
       execute(
           "INSERT INTO KS.subject_keys (subject, encrypted_key, created_at) VALUES ('ann', 0x01, 0)");
       backup = new LiveCopy(CASSANDRA.session(), tool);
@@ -80,8 +81,11 @@ class UnfinishedRestoreTest {
 
     assertThat(steps.run(ExitCode.WRONG_USE, returnToService).err())
         .contains("snapshots had rows", "--allow-empty snapshots");
+    assertThat(run(ExitCode.NEGATIVE, "verify").out()).contains("snapshots", "--allow-empty");
+    run(ExitCode.WRONG_USE, "repair --restored --apply --yes --pause 1");
     steps.assertNoNodeStarts(NEXT_STEP);
     backup.load("snapshots");
+    run(ExitCode.FINE, "verify");
     assertThat(steps.run(ExitCode.FINE, returnToService).err()).doesNotContain("no snapshot");
     assertServes(3);
   }
@@ -107,18 +111,39 @@ class UnfinishedRestoreTest {
   }
 
   @Test
-  void warnsOfWhatIsMissingInANewCluster() throws Exception {
+  void noticesWhatIsMissingInANewCluster() throws Exception {
     execute("DROP KEYSPACE KS");
     for (String statement : tool.printSchema().split(";\n", -1)) {
       if (statement.strip().startsWith("CREATE")) {
         CASSANDRA.session().execute(statement);
       }
     }
-    backup.loadWithout("snapshots");
+    backup.loadWithout("snapshots", "durable_states");
 
-    assertThat(steps.run(ExitCode.FINE, returnToService).err())
+    assertThat(run(ExitCode.NEGATIVE, "verify").out()).contains("snapshots", "durable_states");
+    assertThat(steps.run(ExitCode.WRONG_USE, returnToService).err())
         .containsPattern("These tables are empty: .*snapshots")
+        .contains("--allow-empty snapshots,durable_states");
+    backup.load("durable_states");
+    String time = backup.began().toString();
+    assertThat(
+            steps
+                .run(
+                    ExitCode.FINE,
+                    steps.returnToService("--as-of", time, "--allow-empty", "snapshots"))
+                .err())
         .contains("Actor 'diary' has deleted its events up to 4, and no snapshot");
+    run(ExitCode.FINE, "verify");
+  }
+
+  @Test
+  void failsIfASubscriptionIsNotReset() throws Exception {
+    execute(
+        "INSERT INTO KS.subscriptions (name, instances, generation, begins_at, paused) VALUES ('Billing.process', 1, now(), '%s', false)"
+            .formatted(FeedOffset.beginning()));
+
+    assertThat(steps.run(ExitCode.NEGATIVE, steps.returnToService()).out())
+        .contains("It was not reset");
   }
 
   @Test

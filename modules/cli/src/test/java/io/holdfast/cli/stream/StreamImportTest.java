@@ -25,6 +25,7 @@ import io.holdfast.console.internal.cloudevents.StreamImporter;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
+import io.holdfast.eventstore.CloudEventExport;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
@@ -33,11 +34,13 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.protocol.StreamActors;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.events.EventHeader;
 import io.holdfast.serialization.CompressingEventSerializer;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.serialization.MasterKey;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.serialization.Upcaster;
 import io.holdfast.test.Patience;
@@ -49,9 +52,11 @@ import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -162,6 +167,44 @@ class StreamImportTest {
         payload(SerializedPayload.JSON, "{\"amount\":7}"),
         "{\"datacontenttype\":\"application/json; schema=2\"}");
     assertEachWayKeepsTheAmount(billing, "Bill|2", 700);
+
+    append("Bill|3", payload(SerializedPayload.JSON, "{\"amount\":5}"), null);
+    StreamDomainEvent<?> upcast = get(billing.readStream("Bill|3")).events().get(0);
+    String written =
+        renamed(new CloudEventWriter(Json.MAPPER).write(upcast).toString(), "Bill|3", "written");
+    assertThat(importing(2, written)).contains("schema version", "CloudEventExport");
+    assertThat(readAsTheSample(written)).isInstanceOf(LogEntry.Broken.class);
+
+    ObjectNode corrected = (ObjectNode) Json.MAPPER.readTree(written);
+    corrected.put("datacontenttype", "application/json; schema=2").remove(CloudEventWriter.CONVERTED);
+    importing(0, corrected.toString());
+    importing(0, renamed(exportFromTheFeed(billing, "Bill|3"), "Bill|3", "exported"));
+    for (String id : List.of("written", "exported")) {
+      assertThat((Object) get(billing.readStream(id)).events().get(0).payload())
+          .isEqualTo(new Charged(500));
+    }
+  }
+
+  private String exportFromTheFeed(EventStore store, String id) throws Exception {
+    return get(
+        CloudEventExport.lines(store, FeedFilter.all().entityType(id.split("\\|", -1)[0]))
+            .filter(line -> line.contains("\"subject\":\"" + id + '"'))
+            .runWith(Sink.head(), node.system()));
+  }
+
+  @Test
+  void storesNoDecryptedPayloadInClear() throws Exception {
+    Path key =
+        Files.writeString(folder.resolve("key"), Base64.getEncoder().encodeToString(new byte[32]));
+    EventStore encrypting =
+        EventStore.builder(node.system())
+            .serializer(JsonEventSerializer.lossless().register("Charged", Charged.class).build())
+            .encryption(MasterKey.ofFile(key), (type, payload) -> Optional.of("zoe"))
+            .start();
+    get(encrypting.append(AppendEventInput.of("Person|1", new Charged(5))));
+    String line = renamed(exportFromTheFeed(encrypting, "Person|1"), "Person|1", "Clear|1");
+
+    assertThat(importing(2, line)).contains("decrypted", "stream export");
   }
 
   private void assertEachWayKeepsTheAmount(EventStore billing, String id, long cents)
@@ -173,7 +216,7 @@ class StreamImportTest {
     importing(0, renamed(export, id, id + "tool"));
     importAsTheSample(renamed(export, id, id + "sample"));
     importAsTheSample(
-        renamed(new CloudEventWriter(Json.MAPPER).write(served).toString(), id, id + "http"));
+        renamed(new CloudEventWriter(Json.MAPPER).write(served).without(CloudEventWriter.CONVERTED).toString(), id, id + "http"));
 
     for (String way : List.of("", "tool", "sample", "http")) {
       assertThat((Object) get(billing.readStream(id + way)).events().get(0).payload())

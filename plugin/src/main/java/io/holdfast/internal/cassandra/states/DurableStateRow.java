@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param revision 1 for the first write of a persistence id, and one more for each later one; 0 if
  *     nothing is stored
  * @param storedAt by the clock of the node that wrote it
- * @param tag the tag that the actor gives its states; may be empty. A deletion keeps the tag that
- *     is stored, whatever this is
+ * @param tag the tag that the actor gives its states; may be empty. A deletion without one keeps
+ *     the tag that is stored
  * @param state null if this revision is a deletion, or if nothing is stored
  */
 public record DurableStateRow(

@@ -203,12 +203,12 @@ public final class DurableStatesTable {
   }
 
   /**
-   * Stores a revision if the one before it is the latest. Answers which revision is stored then. If
-   * that is still the one before, the write was refused, and never will be stored.
+   * Stores a revision if the {@code previous} one is the latest. Answers which revision is stored
+   * then. If that is still the previous one, the write was refused, and never will be stored.
    *
    * @param writeId the same for each attempt of one write, and for no other write
    */
-  public CompletionStage<Stored> write(DurableStateRow row, UUID writeId) {
+  public CompletionStage<Stored> write(DurableStateRow row, long previous, UUID writeId) {
     SerializedObject state =
         requireNonNullElseGet(
             row.state(), () -> new SerializedObject(0, "", ByteString.emptyByteString()));
@@ -225,12 +225,13 @@ public final class DurableStatesTable {
                 state.manifest(),
                 state.bytes().asByteBuffer(),
                 row.persistenceId(),
-                asColumn(row.revision() - 1), // From here on, the three conditions.
+                asColumn(previous), // From here on, the three conditions.
                 writeId,
                 numberOf(writeId));
     return requests
         .sendUntilCertain(
-            row.state() == null ? update.unset("tag") : update, // A deletion keeps the last tag.
+            // A deletion keeps the last tag. Only its copy names one.
+            row.state() == null && row.tag().isEmpty() ? update.unset("tag") : update,
             () ->
                 "store revision %s of the state of '%s'"
                     .formatted(row.revision(), row.persistenceId()))

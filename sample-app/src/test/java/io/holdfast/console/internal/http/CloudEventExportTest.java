@@ -97,7 +97,8 @@ class CloudEventExportTest {
 
   private static List<JsonNode> export(EventStore store) throws Exception {
     return events(store).stream()
-        .<JsonNode>map(new CloudEventWriter(ApiJson.MAPPER)::write)
+        .map(new CloudEventWriter(ApiJson.MAPPER)::write)
+        .<JsonNode>map(line -> line.without(CloudEventWriter.CONVERTED))
         .toList();
   }
 

@@ -53,6 +53,7 @@ final class CloudEventParser {
           DATA,
           CloudEventWriter.TAGS,
           CloudEventWriter.QUOTED,
+          CloudEventWriter.CONVERTED,
           CloudEventWriter.METADATA);
 
   private final CloudEventReader.Options options;
@@ -120,6 +121,7 @@ final class CloudEventParser {
           "no 'subject', which names the stream; add it, or name a stream for such events with "
               + options.defaultStreamOption());
     }
+    checkConversion(json);
     if (!keepsBytes) {
       dropStoredForm(json);
     }
@@ -138,6 +140,21 @@ final class CloudEventParser {
             tags(json));
     options.limits().check(streamId, event, textBytes);
     return new Parsed(streamId, json.get(SOURCE).textValue(), id, event);
+  }
+
+  /** An append encrypts decrypted data again, but nothing can find out its schema version. */
+  private void checkConversion(ObjectNode json) throws BrokenLineException {
+    String conversion = json.path(CloudEventWriter.CONVERTED).asText();
+    if (conversion.equals(CloudEventWriter.UNVERSIONED)) {
+      throw new BrokenLineException(
+          ("its data has an unknown schema version, so it might be upcast twice; export it with `holdfast stream export` or"
+                  + " CloudEventExport. Or remove '%s', and name any version above 1 in '%s', as in 'application/json; schema=2'")
+              .formatted(CloudEventWriter.CONVERTED, CONTENT_TYPE));
+    } else if (keepsBytes && conversion.equals(CloudEventWriter.DECRYPTED)) {
+      throw new BrokenLineException(
+          "it was decrypted, and no erasure would reach it; export it with `holdfast stream export`. To store it in clear, remove '%s'"
+              .formatted(CloudEventWriter.CONVERTED));
+    }
   }
 
   /** An append stores JSON. As a string, an exported binary payload would be another event. */

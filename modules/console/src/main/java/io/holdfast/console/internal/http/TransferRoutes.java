@@ -92,7 +92,8 @@ final class TransferRoutes extends Responder {
             .flatMapConcat(id ->
                 Answers.orProblem(
                     PayloadTypes.toExport(store, id)
-                        .map(event -> Answers.line(writer.write(event)))));
+                        .map(event -> writer.write(event).without(CloudEventWriter.CONVERTED))
+                        .map(Answers::line)));
     return Answers.found(system, lines);
   }
 

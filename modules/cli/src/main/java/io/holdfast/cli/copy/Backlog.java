@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.copy;
+
+import io.holdfast.cli.common.Answers;
+import io.holdfast.cli.common.LocalNode;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedFilter.SliceRange;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.builds.Build;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.stream.javadsl.Sink;
+
+/**
+ * The events that a subscription has not handled: those after its offsets, and the parked ones. An
+ * event is parked before the offset after it is stored, so the offsets are read first.
+ */
+record Backlog(LocalNode node, String name, Subscription row) {
+  /** The most events after the offsets. A copy parks them, and replays them one by one. */
+  static final int MAX_EVENTS = 10_000;
+
+  /** Each request has its own timeout. */
+  private static final Duration LONGEST_READ = Duration.ofDays(365);
+
+  private record Event(String streamId, long version) {}
+
+  /** All as parked events; empty if too many follow the offsets. Blocks. */
+  Optional<List<ParkedEvent>> read() {
+    Set<Event> ahead = new LinkedHashSet<>();
+    for (int instance = 0; instance < row.instances(); instance++) {
+      for (FeedFilter filter : filters()) {
+        ahead.addAll(after(instance, filter));
+        if (ahead.size() > MAX_EVENTS) {
+          return Optional.empty();
+        }
+      }
+    }
+    List<ParkedEvent> all =
+        new ArrayList<>(Answers.get(new ParkedRows(node.subscriptions(), name, row).withRetried()));
+    all.forEach(parked -> ahead.remove(new Event(parked.streamId(), parked.version())));
+    for (Event event : ahead) {
+      all.add(
+          new ParkedEvent(
+              InstanceSlices.instanceOf(event.streamId(), row.instances()),
+              event.streamId(),
+              event.version(),
+              FeedOffset.beginning(),
+              /* attempts= */ 0,
+              "was not yet handled when the keyspace was copied",
+              Instant.now(),
+              /* generation= */ SubscriptionStore.newOwner()));
+    }
+    return Optional.of(all);
+  }
+
+  /** They may select too much: a replay applies the application's own filter. */
+  private List<FeedFilter> filters() {
+    List<FeedFilter> filters = new ArrayList<>();
+    Build.Stored.in(row)
+        .ifPresent(stored -> {
+          filters.add(stored.build().ofStoredEvents());
+          stored.lineage().awaited().forEach(build -> filters.add(build.ofStoredEvents()));
+        });
+    return filters.isEmpty() ? List.of(FeedFilter.all()) : filters;
+  }
+
+  private List<Event> after(int instance, FeedFilter filter) {
+    SliceRange slices = InstanceSlices.slicesOf(instance, row.instances());
+    if (filter.sliceRange().max() < slices.min() || slices.max() < filter.sliceRange().min()) {
+      return List.of();
+    }
+    FeedOffset offset =
+        row.offsetOf(instance, Answers.get(node.subscriptions().progress(name, instance)));
+    return Answers.get(
+        node.feed()
+            .readAll(
+                filter.slices(slices.min(), slices.max()), InstanceSlices.within(offset, slices))
+            .map(item -> new Event(item.streamId(), item.event().version()))
+            .take(MAX_EVENTS + 1L)
+            .runWith(Sink.seq(), node.system()),
+        LONGEST_READ);
+  }
+}
