@@ -92,8 +92,8 @@ final class TransferRoutes extends Responder {
             .flatMapConcat(id ->
                 Answers.orProblem(
                     PayloadTypes.toExport(store, id)
-                        .map(event -> writer.write(event).without(CloudEventWriter.CONVERTED))
-                        .map(Answers::line)));
+                        .map(event ->
+                            Answers.line(writer.write(event).without(CloudEventWriter.CONVERTED)))));
     return Answers.found(system, lines);
   }
 
