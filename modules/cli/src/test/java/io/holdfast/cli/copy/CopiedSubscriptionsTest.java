@@ -19,14 +19,22 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.jdbc.JdbcReadModel;
+import io.holdfast.serialization.JsonEvent;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.serialization.Upcaster;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.WorkflowEvent;
 import io.holdfast.workflows.Workflows;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -133,6 +141,74 @@ class CopiedSubscriptionsTest {
     copy(ExitCode.FINE);
     assertThat(target.run("subscriptions", "list", "--json").json().findValuesAsText("paused"))
         .containsExactly("false", "false");
+  }
+
+  private DurableSubscription startSplitting(Application node, int failingPart) throws Exception {
+    Upcaster twice =
+        one -> Collections.nCopies(2, new JsonEvent("Counted", 2, one.payload()));
+    EventStore store =
+        EventStore.builder(node.system())
+            .serializer(
+                JsonEventSerializer.lossless().upcaster("Counted", 1, Set.of(), twice).build())
+            .start();
+    return get(
+        DurableSubscription.named("parts")
+            .onFailure(FailurePolicy.parkStream())
+            .start(
+                store,
+                item -> {
+                  if (item.event().part() == failingPart) {
+                    return failedFuture(new IllegalStateException("no address"));
+                  }
+                  mails.add("part " + item.event().part());
+                  return completedFuture(null);
+                })
+            .started());
+  }
+
+  @Test
+  void onlyTheParkedPartOfASplitEventIsReplayed() throws Exception {
+    start(target).close();
+    try (Application node = start(source)) {
+      DurableSubscription mailing = startSplitting(node, /* failingPart= */ 1);
+      node.append("a", 1);
+      await().until(() -> get(mailing.parked()).size() == 1);
+      get(mailing.stop());
+    }
+    copy(ExitCode.FINE);
+
+    try (Application node = start(target)) {
+      get(startSplitting(node, /* failingPart= */ -1).replayParked());
+      assertThat(mails).containsExactly("part 0", "part 1");
+    }
+  }
+
+  private void fillNewReadModel(Application node) throws Exception {
+    JdbcDataSource database = new JdbcDataSource();
+    database.setURL("jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1".formatted(UUID.randomUUID()));
+    DurableSubscription model =
+        JdbcReadModel.builder(database, "list")
+            .build(node.store(), (connection, event) -> mails.add(event.streamId()))
+            .start()
+            .subscription();
+    get(model.awaitCaughtUp(Patience.LIMIT));
+    get(model.stop());
+  }
+
+  @Test
+  void aRebuiltReadModelGetsAllEvents() throws Exception {
+    start(target).close();
+    try (Application node = start(source)) {
+      node.append("a", 1);
+      fillNewReadModel(node);
+    }
+    assertThat(copy(ExitCode.FINE).out()).contains("'list'", "Rebuild");
+
+    mails.clear();
+    try (Application node = start(target)) {
+      fillNewReadModel(node);
+    }
+    assertThat(mails).containsExactly("a");
   }
 
   private static final class Mailbox implements StreamDecider<Send, Integer, Sent> {
