@@ -6,11 +6,9 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectWriter;
-import io.holdfast.internal.errors.StorageException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -82,12 +80,6 @@ public abstract class HoldfastCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     err.println(Printable.of(line));
     err.flush();
-  }
-
-  /** The exit code of a command that has printed or saved events that nodes may refuse. */
-  protected final int exitCodeAfter(Optional<StorageException> refusal) {
-    refusal.ifPresent(reason -> tell("The result may lack events: " + reason.getMessage()));
-    return refusal.isPresent() ? ExitCode.NEGATIVE : ExitCode.FINE;
   }
 
   /** Reports that the requested item does not exist, and returns the exit code. */

@@ -114,6 +114,17 @@ public final class Reads extends Pace {
         .orElse(0L);
   }
 
+  /** Describes each loss that nodes have recorded, unless it is accepted or its rows are back. */
+  public List<String> recordedLosses() {
+    return get(reader -> reader.damage().read()).stream()
+        .filter(loss -> loss.isLoss() && version(loss.subject()) < loss.sequenceNr())
+        .map(loss ->
+            "nodes have recorded that stream '%s' %s. See docs/operations/recovery.md, \"Damaged streams\""
+                .formatted(loss.subject(), loss.finding()))
+        .distinct()
+        .toList();
+  }
+
   /** The rows of several streams in {@code streams}. Streams that have none are left out. */
   public Map<String, StreamOwnership> owners(Collection<String> persistenceIds) {
     Map<String, StreamOwnership> owners = new HashMap<>();

@@ -6,6 +6,7 @@ import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.Optional;
 import picocli.CommandLine.Parameters;
@@ -32,6 +33,12 @@ abstract class OneStreamCommand extends KeyspaceCommand {
       int exitCode = run(node, owner.get());
       return exitCode == ExitCode.FINE ? exitCodeAfter(node.refusalOf(id)) : exitCode;
     }
+  }
+
+  /** The exit code of a command that has printed or saved events that nodes may refuse. */
+  final int exitCodeAfter(Optional<StorageException> refusal) {
+    refusal.ifPresent(reason -> tell("The result may lack events: " + reason.getMessage()));
+    return refusal.isPresent() ? ExitCode.NEGATIVE : ExitCode.FINE;
   }
 
   private String whyMissing(Reads reads) {

@@ -2,8 +2,10 @@
 package io.holdfast.cli.stream;
 
 import io.holdfast.cli.common.EventLines;
+import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.LocalNode;
+import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.TimeArgument;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.feed.FeedFilter;
@@ -106,9 +108,12 @@ public final class SearchCommand extends KeyspaceCommand {
         }
         page = printNext(node, query, page);
       }
-      tell("Searched from %s to %s: %s.".formatted(from, query.to(), counts()));
-      return exitCodeAfter(node.refusalAmong(filter::includesStream));
     }
+    tell("Searched from %s to %s: %s.".formatted(from, query.to(), counts()));
+    List<String> losses = new Reads(keyspace).recordedLosses();
+    return losses.isEmpty()
+        ? ExitCode.FINE
+        : absent("The result may lack events: %s.".formatted(losses.getFirst()));
   }
 
   private SearchPage<EventRow> printNext(

@@ -77,12 +77,6 @@ public final class VerifyCommand extends KeyspaceCommand {
   private List<String> problemsBeyondRows(Reads reads) {
     Optional<String> ofRestore =
         EmptyTables.doubt(reads, new PassRunner(reads, options.scan().threads(), this::tell));
-    Stream<String> recorded =
-        reads.get(keyspace -> keyspace.damage().read()).stream()
-            .filter(loss -> loss.isLoss() && reads.version(loss.subject()) < loss.sequenceNr())
-            .map(loss ->
-                "nodes have recorded that stream '%s' %s. See docs/operations/recovery.md, \"Damaged streams\""
-                    .formatted(loss.subject(), loss.finding()));
-    return Stream.concat(ofRestore.stream(), recorded).distinct().toList();
+    return Stream.concat(ofRestore.stream(), reads.recordedLosses().stream()).toList();
   }
 }
