@@ -74,8 +74,9 @@ public final class Reimport {
 
   static ObjectNode exported(
       JsonNode payload, EventMetadata metadata, Set<String> tags, long timestamp) {
-    return WRITER.write(
-        new StreamDomainEvent<>("-", "-", "-", 1, timestamp, payload, metadata, tags));
+    return WRITER
+        .write(new StreamDomainEvent<>("-", "-", "-", 1, timestamp, payload, metadata, tags))
+        .without(CloudEventWriter.CONVERTED);
   }
 
   private static boolean isSame(String name, JsonNode one, JsonNode other) {
