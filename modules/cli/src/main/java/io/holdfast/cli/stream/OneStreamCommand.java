@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.stream;
 
+import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.Optional;
 import picocli.CommandLine.Parameters;
@@ -28,8 +30,15 @@ abstract class OneStreamCommand extends KeyspaceCommand {
       return absent(whyMissing(reads));
     }
     try (LocalNode node = LocalNode.startToRead(keyspace)) {
-      return run(node, owner.get());
+      int exitCode = run(node, owner.get());
+      return exitCode == ExitCode.FINE ? exitCodeAfter(node.refusalOf(id)) : exitCode;
     }
+  }
+
+  /** The exit code of a command that has printed or saved events that nodes may refuse. */
+  final int exitCodeAfter(Optional<StorageException> refusal) {
+    refusal.ifPresent(reason -> tell("The result may lack events: " + reason.getMessage()));
+    return refusal.isPresent() ? ExitCode.NEGATIVE : ExitCode.FINE;
   }
 
   private String whyMissing(Reads reads) {

@@ -5,6 +5,7 @@ import io.holdfast.cli.common.EventLines;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.LocalNode;
+import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.TimeArgument;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.feed.FeedFilter;
@@ -109,7 +110,10 @@ public final class SearchCommand extends KeyspaceCommand {
       }
     }
     tell("Searched from %s to %s: %s.".formatted(from, query.to(), counts()));
-    return ExitCode.FINE;
+    List<String> losses = new Reads(keyspace).recordedLosses();
+    return losses.isEmpty()
+        ? ExitCode.FINE
+        : absent("The result may lack events: %s.".formatted(losses.getFirst()));
   }
 
   private SearchPage<EventRow> printNext(

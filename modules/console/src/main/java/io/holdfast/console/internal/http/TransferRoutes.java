@@ -92,7 +92,8 @@ final class TransferRoutes extends Responder {
             .flatMapConcat(id ->
                 Answers.orProblem(
                     PayloadTypes.toExport(store, id)
-                        .map(event -> Answers.line(writer.write(event)))));
+                        .map(event ->
+                            Answers.line(writer.write(event).without(CloudEventWriter.CONVERTED)))));
     return Answers.found(system, lines);
   }
 
