@@ -15,5 +15,6 @@ record UpgradeStep(String inChangelog, String text, String replacement) {
       List.of(
           new UpgradeStep(
               "holdfast.spring.safe-defaults", "holdfast.spring.safe-defaults=true\n", ""),
-          new UpgradeStep("readWholeStream", "readWholeStream(", "readStream("));
+          new UpgradeStep("readWholeStream", "readWholeStream(", "readStream("),
+          new UpgradeStep("sparingUnhandled()", "        .sparingUnhandled()\n", ""));
 }
