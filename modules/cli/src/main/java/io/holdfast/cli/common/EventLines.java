@@ -6,6 +6,7 @@ import io.holdfast.console.internal.cloudevents.StoredForm;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.EventRow.ActorEvent;
 import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
@@ -41,7 +42,7 @@ public final class EventLines {
    *
    * @throws DamageException if the payload or the metadata should be JSON, and is not
    */
-  public ObjectNode writeIntact(EventRow row) {
+  private ObjectNode writeIntact(EventRow row) {
     try {
       return row.content() instanceof StreamEvent stream && stream.data().payload().isJson()
           ? asJson(row, stream.data())
@@ -55,10 +56,16 @@ public final class EventLines {
     }
   }
 
+  /** The line of an export. Throws a {@link DamageException} for broken JSON. */
+  public ObjectNode export(EventRow row, StreamReply.Info stream) {
+    boolean followsCut = stream.deletedTo() > 0 && row.sequenceNr() == stream.deletedTo() + 1;
+    return forImport(writeIntact(row), row, followsCut && !stream.truncated());
+  }
+
   /** Adds to an event's line what {@code stream import} needs to store the same bytes. */
-  public static ObjectNode forImport(ObjectNode line, EventRow row) {
+  public static ObjectNode forImport(ObjectNode line, EventRow row, boolean beginsAnew) {
     if (row.content() instanceof StreamEvent event) {
-      new StoredForm(event.data(), row.sequenceNr(), row.timestampMillis()).addTo(line);
+      new StoredForm(event.data(), row.sequenceNr(), row.timestampMillis(), beginsAnew).addTo(line);
     }
     return line;
   }

@@ -177,7 +177,7 @@ final class BulkExport {
         rows -> {
           for (EventRow row : rows) {
             if (row.sequenceNr() >= first && row.timestampMillis() >= oldestMillis) {
-              folder.add(row);
+              folder.add(row, info);
               (row.content() instanceof ActorEvent ? ofActors : ofStreams).add(row);
             }
           }

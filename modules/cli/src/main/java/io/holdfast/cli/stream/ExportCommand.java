@@ -149,7 +149,7 @@ final class ExportCommand extends OneStreamCommand {
               .filter(row -> row.timestampMillis() >= oldestMillis)
               .runForeach(
                   row -> {
-                    printLine(EventLines.forImport(lines.writeIntact(row), row));
+                    printLine(lines.export(row, info));
                     lastPrinted.set(row.sequenceNr());
                   },
                   node.system()),

@@ -3,6 +3,7 @@ package io.holdfast.cli.stream;
 
 import io.holdfast.cli.common.EventLines;
 import io.holdfast.cli.common.Json;
+import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.EventRow.ActorEvent;
 import java.io.BufferedOutputStream;
@@ -75,10 +76,10 @@ final class ExportFolder implements AutoCloseable {
   }
 
   /** Writes an event. Those of one stream must follow each other, in the order of versions. */
-  void add(EventRow row) {
+  void add(EventRow row, StreamReply.Info stream) {
     try {
       byte[] line =
-          Json.MAPPER.writeValueAsBytes(EventLines.forImport(lines.writeIntact(row), row));
+          Json.MAPPER.writeValueAsBytes(lines.export(row, stream));
       (row.content() instanceof ActorEvent ? actorsFile() : fileFor(row)).write(line);
     } catch (IOException e) {
       throw unwritable(e);

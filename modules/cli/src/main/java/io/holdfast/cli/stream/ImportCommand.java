@@ -74,8 +74,8 @@ final class ImportCommand extends KeyspaceCommand {
     for (StreamImport one : imports) {
       if (one.skipsVersions()) {
         tell(
-            "Stream '%s' will begin at version %s; the earlier versions count as deleted."
-                .formatted(one.id(), one.after() + 1));
+            "Stream '%s' will begin at version %s; the earlier versions count as %s."
+                .formatted(one.id(), one.after() + 1, one.beginsAnew() ? "deleted" : "truncated"));
       }
     }
     if (!dryRun) {

@@ -94,6 +94,11 @@ record StreamImport(String id, List<Line> lines, long after, SettledStream found
     return found.sequenceNr() < after;
   }
 
+  /** Whether the skipped versions were deleted. Otherwise a state may need them. */
+  boolean beginsAnew() {
+    return lines.getFirst().event().beginsAnew();
+  }
+
   private void checkStream(LocalNode node, boolean isMoved) {
     long end = found.sequenceNr();
     if (!found.complete()) {
@@ -220,9 +225,9 @@ record StreamImport(String id, List<Line> lines, long after, SettledStream found
     if (Answers.get(target.writer().recover(id)).highestSequenceNr() != found.sequenceNr()) {
       throw changedMeanwhile();
     } else if (skipsVersions()) {
-      // A file does not tell whether a state needs the missing events. This goes first, because a
-      // second run does not skip again.
-      Answers.get(target.writer().change(id, stream -> completedFuture(truncation(stream))));
+      if (!beginsAnew()) { // This goes first, because a second run does not skip again.
+        Answers.get(target.writer().change(id, stream -> completedFuture(truncation(stream))));
+      }
       Answers.get(target.writer().skipTo(id, after));
     }
     if (missing() > 0) {

@@ -14,6 +14,8 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.criteria.Truncation;
+import io.holdfast.internal.entity.StreamProperties;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.testkit.CassandraExtension;
@@ -158,10 +160,11 @@ class BulkExportTest {
 
   @Test
   void dividesOnlyLongStreamsAndThoseWithGapsAndAnImportJoinsThem() throws Exception {
+    var uncut = StreamProperties.NONE.info(/* version= */ 8, /* deletedTo= */ 0, Truncation.NONE);
     try (ExportFolder export = new ExportFolder(out(), /* fullFileBytes= */ 400)) { // 3 lines
-      IntStream.rangeClosed(1, 8).forEach(version -> export.add(row("Part|long", version)));
-      IntStream.of(1, 2, 5).forEach(version -> export.add(row("Part|gap", version)));
-      export.add(row("Part|short", 1));
+      IntStream.rangeClosed(1, 8).forEach(version -> export.add(row("Part|long", version), uncut));
+      IntStream.of(1, 2, 5).forEach(version -> export.add(row("Part|gap", version), uncut));
+      export.add(row("Part|short", 1), uncut);
       assertThat(files(files(folder).get(0)))
           .allMatch(file -> file.toString().endsWith(".incomplete"));
       export.complete();

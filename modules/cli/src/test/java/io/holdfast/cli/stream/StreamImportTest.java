@@ -420,11 +420,21 @@ class StreamImportTest {
     assertThat(importing(0, lines(export, 3, 5), "--after=3")).contains("Imported 3 events");
     assertThat(importing(0, lines(export, 3, 5), "--after=3")).contains("Imported 0 events");
     assertThat(importing(0, renamed(lines(export, 4, 5), "Order|2", "Order|3")))
-        .contains("begin at version 4");
+        .contains("begin at version 4", "as truncated");
 
     assertThat(node.append("Order|2", 1)).isEqualTo(7);
     assertThat(node.append("Order|3", 1)).isEqualTo(6);
     assertThat(get(node.store().getStreamInfo("Order|3")).truncatedTo()).isEqualTo(3);
+  }
+
+  @Test
+  void aStreamThatHadBegunAnewIsNotTruncated() throws Exception {
+    node.append("Anew|1", 2);
+    get(node.store().deleteStream("Anew|1", ExpectedVersion.any()));
+    node.append("Anew|1", 2);
+
+    assertThat(importing(0, export("Anew|1", "Anew|2"))).contains("version 3", "as deleted");
+    assertThat(get(node.store().getStreamInfo("Anew|2")).truncatedTo()).isZero();
   }
 
   @Test

@@ -33,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version 0 if the CloudEvent does not name one
  * @param timestampMillis null if the CloudEvent has no time
+ * @param beginsAnew whether it is the first event after its stream's deletion
  */
-public record StoredForm(EventData data, long version, @Nullable Long timestampMillis) {
+public record StoredForm(
+    EventData data, long version, @Nullable Long timestampMillis, boolean beginsAnew) {
   static final String ATTRIBUTE = "holdfaststored";
 
   /** Exports are decompressed, so the store's own limits apply only to the stored form. */
@@ -60,6 +62,7 @@ public record StoredForm(EventData data, long version, @Nullable Long timestampM
       String contentType,
       @Nullable String payload,
       @Nullable String metadata,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean beginsAnew,
       int checksum) {
     Stored {
       requireNonNull(id, "id");
@@ -112,7 +115,8 @@ public record StoredForm(EventData data, long version, @Nullable Long timestampM
             MetadataJson.write(metadata(event, entries)),
             event.tags()),
         version,
-        time);
+        time,
+        /* beginsAnew= */ false);
   }
 
   private static String idAttribute(NewEvent<?> event) {
@@ -166,7 +170,8 @@ public record StoredForm(EventData data, long version, @Nullable Long timestampM
     return new StoredForm(
         new EventData(stored.id(), data.type(), payload, stored.metadata(), data.tags()),
         stored.version(),
-        stored.time());
+        stored.time(),
+        stored.beginsAnew());
   }
 
   /** Completes this event's CloudEvent, so that its import gives exactly this event. */
@@ -189,6 +194,7 @@ public record StoredForm(EventData data, long version, @Nullable Long timestampM
                 data.payload().contentType(),
                 payload,
                 data.metadata(),
+                beginsAnew,
                 checksum(event));
         line.put(ATTRIBUTE, ASCII.writeValueAsString(stored).replace("\177", "\\u007f"));
       }
