@@ -31,7 +31,6 @@ public final class OrderExpiry {
 
   private static final ProcessManager<?, ?> UNPAID =
       ProcessManager.named(NAME)
-          .inStrictOrder()
           .sends(Expire.class)
           .on(
               PaymentTerm.STREAMS,

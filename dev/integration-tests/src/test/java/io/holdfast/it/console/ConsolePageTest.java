@@ -86,7 +86,6 @@ class ConsolePageTest {
         Workflows.builder(store)
             .run(
                 ProcessManager.named("Expiry")
-                    .inStrictOrder()
                     .onDeadline(
                         Due.class,
                         (step, due) -> {

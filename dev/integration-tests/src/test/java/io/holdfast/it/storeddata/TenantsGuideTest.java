@@ -134,7 +134,6 @@ class TenantsGuideTest {
   static class AllTenants {
     static final ProcessManager<?, ?> BILLING =
         ProcessManager.named("Billing")
-            .inStrictOrder()
             .sends(Bill.class)
             .on(
                 "Order",

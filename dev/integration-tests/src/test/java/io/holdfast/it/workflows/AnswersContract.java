@@ -57,11 +57,11 @@ abstract class AnswersContract extends DecisionsContract {
   }
 
   @Test
-  void aRefusalAfterTheEndIsLoggedCountedAndStored() {
+  void aLastRefusalAfterTheEndIsLoggedCountedAndStored() {
     lock(name + "poor", true);
     ProcessManager<Void, Void> manager =
         onRing((step, rang) ->
-                step.send(name + "poor", new Visit("debit")).send(name, new Visit("credit")).end())
+                step.send(name, new Visit("credit")).send(name + "poor", new Visit("debit")).end())
             .onRefused(Visit.class, (step, refusal) -> step.send(name, new Visit("sorry")));
     Workflows workflows = run(manager);
     MeterRegistry meters = new SimpleMeterRegistry();

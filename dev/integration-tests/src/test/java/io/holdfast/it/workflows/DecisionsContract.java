@@ -13,6 +13,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.eventstore.decider.StateSnapshots;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.workflows.Doors.Lock;
@@ -127,7 +128,8 @@ abstract class DecisionsContract extends DeadlineOrderContract {
                 step.send(name, new Visit("discarded")).send(name, new Visit("next"))));
     ring("1", "a");
     assertThat(visitorsAfter(workflows, Duration.ZERO)).isEmpty();
-    discardFirst(workflows);
+    DurableSubscription subscription = workflows.subscription(name);
+    get(subscription.discardParkedAs(get(subscription.parked()).get(0), DiscardMeaning.NEVER_MIND));
     beforeDecision = command -> {};
     assertThat(visitorsAfterReset(workflows)).containsExactly("next");
   }

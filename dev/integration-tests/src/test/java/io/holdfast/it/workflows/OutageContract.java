@@ -14,10 +14,12 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.it.workflows.Doors.Visit;
 import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.Step;
+import io.holdfast.workflows.WorkflowEvent.ProcessEnded;
 import io.holdfast.workflows.Workflows;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -259,36 +261,55 @@ abstract class OutageContract extends QueueContract {
         .onDeadline(Wake.class, (step, wake) -> visit(step, "ended").end());
   }
 
+  /** Earlier releases let an event end a process whose deadline was failing. */
   @Test
-  void aFailingDeadlineIsNotDroppedInSilence() {
+  void aDeadlineThatWasOvertakenBeforeTheUpgradeIsNamed() {
     Workflows workflows = run(failingBill(new AtomicBoolean()));
-    ring("1", "a");
-    ring("2", "b");
+    Map<String, Long> endedAt =
+        Map.of("late", clock.millis() + DAY.toMillis(), "early", clock.millis());
+    endedAt.keySet().forEach(id -> ring(id, "a"));
+    visitorsAfter(workflows, TIMEOUT);
+    endedAt.forEach((id, millis) -> {
+      NewEvent<?> end =
+          NewEvent.of(new ProcessEnded())
+              .withMetadata(EventMetadata.empty().with("inputMillis", millis));
+      get(store.appendBatch(AppendBatchInput.of(name + ".process|" + id, List.of(end))));
+    });
 
-    List<String> warnings =
-        warningsDuring(() -> {
-          visitorsAfter(workflows, DAY);
-          visitorsAfter(workflows, DAY);
-        });
-
-    assertThat(warnings).filteredOn(it -> it.contains("is never delivered")).hasSize(2);
-    assertThat(warnings)
-        .filteredOn(it -> it.contains("overtakes"))
+    assertThat(warningsDuring(() -> visitorsAfter(workflows, DAY)))
+        .filteredOn(it -> it.contains("is never delivered"))
         .singleElement()
         .asString()
-        .contains("inStrictOrder()");
+        .contains("'late'");
   }
 
   @Test
-  void inStrictOrderAFailingDeadlineIsNotDropped() {
+  void aFailingDeadlineHoldsBackTheLaterOnes() {
     AtomicBoolean isFixed = new AtomicBoolean();
-    Workflows workflows = run(failingBill(isFixed).inStrictOrder());
+    Workflows workflows = run(failingBill(isFixed));
     ring("1", "a");
     assertThat(visitorsAfter(workflows, DAY)).isEmpty();
 
     isFixed.set(true);
 
     assertThat(visitorsAfter(workflows, TIMEOUT)).containsExactly("bill", "ended");
+  }
+
+  @Test
+  void aCancellationWaitsForAFailingBill() {
+    AtomicBoolean isFixed = new AtomicBoolean();
+    Workflows workflows =
+        run(failingBill(isFixed).on(name + "x", Knocked.class, Knocked::house, (it, _) -> it.end()));
+    ring("1", "signed");
+    visitorsAfter(workflows, TIMEOUT.plusMinutes(1));
+    pay("1");
+    visitorsAfter(workflows, TIMEOUT);
+    assertThat(get(workflows.lateDeadlines(name, 10))).hasSize(1);
+
+    isFixed.set(true);
+
+    assertThat(visitorsAfter(workflows, TIMEOUT)).containsExactly("bill");
+    assertThat(get(workflows.process(name, "1")).orElseThrow().ended()).isTrue();
   }
 
   @Test
@@ -305,9 +326,7 @@ abstract class OutageContract extends QueueContract {
     idle(workflows);
     ring("1", "paid");
     idle(workflows);
-    assertThat(get(workflows.process(name, "1")).orElseThrow().deadlines())
-        .as("by default, an event overtakes a parked command")
-        .hasSize(1);
+    assertThat(get(workflows.waitingEvents(name, "1"))).hasSize(1);
 
     get(subscription.parked()).stream()
         .sorted(Comparator.comparingLong(ParkedEvent::version).reversed())

@@ -262,7 +262,7 @@ abstract class QueueContract extends AnswersContract {
   }
 
   @Test
-  void inStrictOrderAFailingCommandHoldsBackTheLaterOnes() {
+  void aFailingCommandHoldsBackTheLaterOnes() {
     beforeDecision =
         command -> {
           if (command.equals(new Visit("lend"))) {
@@ -273,8 +273,7 @@ abstract class QueueContract extends AnswersContract {
         run(
             onRing((step, rang) ->
                     step.sendAfter(TIMEOUT, name, new Visit("lend"))
-                        .sendAfter(TIMEOUT.plus(TIMEOUT), name, new Visit("collect")))
-                .inStrictOrder());
+                        .sendAfter(TIMEOUT.plus(TIMEOUT), name, new Visit("collect"))));
     ring("1", "a");
 
     assertThat(visitorsAfter(workflows, Duration.ofHours(1))).isEmpty();

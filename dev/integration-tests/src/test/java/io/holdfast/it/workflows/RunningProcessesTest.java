@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
@@ -24,8 +25,10 @@ import io.holdfast.workflows.Workflows;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -67,7 +70,7 @@ class RunningProcessesTest extends WorkflowsFixture {
   }
 
   private Workflows running(ProcessManager<?, ?> manager) {
-    Workflows workflows = run(manager.inStrictOrder());
+    Workflows workflows = run(manager);
     idle(workflows);
     return workflows;
   }
@@ -253,6 +256,112 @@ class RunningProcessesTest extends WorkflowsFixture {
       assertThat(visitors("1")).hasSize(300);
       assertThat(visitors("bill")).hasSize(1);
     }
+  }
+
+  @Test
+  void anEventAfterADelayStopsAChainAsIfThereHadBeenNone() {
+    AtomicBoolean hasKnocked = new AtomicBoolean();
+    beforeDecision =
+        command -> {
+          if (command.equals(new Visit("10")) && !hasKnocked.getAndSet(true)) {
+            knock("1");
+          }
+        };
+    Workflows workflows =
+        running(
+            onRing((step, _) -> visit(step, "1"))
+                .on(name, Knocked.class, (step, _) -> step.end())
+                .onAccepted(
+                    Visit.class,
+                    (step, mail) -> {
+                      int next = Integer.parseInt(mail.visitor()) + 1;
+                      return next > 60 ? step : visit(step, String.valueOf(next));
+                    }));
+
+    whilePaused(
+        workflows,
+        () -> {
+          ring("1", "begin");
+          skip(Duration.ofSeconds(30));
+        });
+    idle(workflows);
+
+    assertThat(visitors("1")).hasSizeBetween(10, 12);
+  }
+
+  /** The decision lasts until three events of its process have begun to wait. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSlowCommandIsDecidedOnceWhileEventsArrive(boolean isRefused) {
+    get(Doors.on(store, command -> {}).handle(name + "1", new Doors.Lock(isRefused)));
+    Workflows workflows =
+        running(onRing((step, _) -> visit(step, "slow")).on(name, Knocked.class, (it, _) -> it));
+    AtomicInteger decisions = new AtomicInteger();
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    beforeDecision =
+        command -> {
+          decisions.incrementAndGet();
+          get(gate);
+        };
+
+    try {
+      ring("1", "begin");
+      await().until(() -> decisions.get() > 0);
+      for (int events = 1; events <= 3; events++) {
+        knock("1");
+        await().until(() -> waitedEvents("1"), Long.valueOf(events)::equals);
+      }
+    } finally {
+      gate.complete(null);
+    }
+    idle(workflows);
+
+    assertThat(decisions).hasValue(1);
+    assertThat(visitors("1")).hasSize(isRefused ? 0 : 1);
+    assertThat(get(workflows.waitingEvents(name, "1"))).isEmpty();
+  }
+
+  @Test
+  void aSlowTargetHoldsUpNoOtherProcess() {
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    EventStore view =
+        watched((arguments, real) ->
+            arguments.get(0) instanceof String id && id.startsWith("Door|" + name + "slow")
+                ? gate.thenCompose(open -> real.get())
+                : real.get());
+    Workflows workflows =
+        start(
+            builder(view)
+                .run(onRing((it, _) -> visit(it, "ship")).on(name, Knocked.class, (it, _) -> it)));
+    idle(workflows);
+    List<String> slow = List.of("slow1", "slow2", "slow3");
+
+    try {
+      long alone = medianMillisOfOrders("alone", () -> {});
+      slow.forEach(id -> ring(id, "order"));
+      long beside = medianMillisOfOrders("beside", () -> slow.forEach(this::knock));
+
+      System.out.printf(Locale.ROOT, "An order takes %d ms, and %d ms beside%n", alone, beside);
+      assertThat(beside).as("less than one wait for an answer").isLessThan(alone + 700);
+    } finally {
+      gate.complete(null);
+    }
+    idle(workflows);
+    assertThat(slow).map(this::visitors).containsOnly(List.of("ship"));
+  }
+
+  private long medianMillisOfOrders(String prefix, Runnable beforeEach) {
+    long[] millis = new long[9];
+    for (int i = 0; i < millis.length; i++) {
+      String id = prefix + i;
+      beforeEach.run();
+      long began = System.nanoTime();
+      ring(id, "order");
+      await().pollInterval(Duration.ofMillis(10)).until(() -> !visitors(id).isEmpty());
+      millis[i] = (System.nanoTime() - began) / 1_000_000;
+    }
+    Arrays.sort(millis);
+    return millis[millis.length / 2];
   }
 
   /** A ring sends many commands. The state counts the knocks and whispers. */

@@ -47,7 +47,6 @@ class TimeoutsGuideTest {
   static class Checkouts {
     static final ProcessManager<Void, Void> CHECKOUT =
         ProcessManager.named("Checkout")
-            .inStrictOrder()
             .sends(Charge.class, OrderCommand.class)
             .on(
                 "Order",

@@ -63,8 +63,7 @@ class WaitingEventsTest extends WorkflowsFixture {
               }
               return step;
             })
-        .on(name + "x", Whisper.class, (step, it) -> step.send(name, new Visit(it.words())))
-        .inStrictOrder();
+        .on(name + "x", Whisper.class, (step, it) -> step.send(name, new Visit(it.words())));
   }
 
   /** Each id gets a process, a subject, and a whisper of this word. The manager then stops. */
@@ -119,6 +118,45 @@ class WaitingEventsTest extends WorkflowsFixture {
 
     assertThat(warnings).anyMatch(it -> it.contains(".process|lost' never gets event 1"));
     assertThat(snapshotsOf("redacted")).noneMatch(it -> it.length() > MAX_MARKER);
+  }
+
+  /** A restore loads no snapshots of streams. */
+  @Test
+  void anEventThatIsLostWithItsCopyParksItsProcess() {
+    letWait(List.of("1"));
+    delete("1");
+    CASSANDRA
+        .session()
+        .execute(
+            "DELETE FROM %s.stream_snapshots WHERE stream_id = ?".formatted(keyspace),
+            name + ".process|1");
+
+    Workflows workflows = run(manager(/* isFixed= */ true));
+    assertThat(visitorsAfter(workflows, HOUR)).isEmpty();
+
+    var parked = get(workflows.subscription(name).parked());
+    assertThat(parked)
+        .singleElement()
+        .satisfies(it -> assertThat(it.error()).contains(name + "x|1", "discard"));
+    get(workflows.subscription(name).discardParked(parked.getFirst()));
+    idle(workflows);
+    assertThat(get(workflows.waitingEvents(name, "1"))).isEmpty();
+    assertThat(get(workflows.subscription(name).parked())).isEmpty();
+  }
+
+  @Test
+  void anEventWaitsForABuildThatWatchesItsEntityType() {
+    letWait(List.of("1"));
+
+    Workflows former = run(onRing((step, _) -> step).onDeadline(Wake.class, (step, _) -> step));
+    visitorsAfter(former, HOUR);
+    assertThat(get(former.subscription(name).parked()))
+        .anyMatch(it -> it.error().contains("does not watch"));
+    get(former.stop());
+
+    Workflows workflows = run(manager(/* isFixed= */ true));
+    get(workflows.subscription(name).replayParked());
+    assertThat(visitorsAfter(workflows, HOUR)).containsExactly("1");
   }
 
   /** The states in the table, as {@code redact} searches them. */
@@ -200,7 +238,7 @@ class WaitingEventsTest extends WorkflowsFixture {
           throw new IllegalArgumentException("a bug");
         };
     Workflows workflows =
-        run(onRing((step, it) -> step.send("hall", new Visit(it.who()))).inStrictOrder());
+        run(onRing((step, it) -> step.send("hall", new Visit(it.who()))));
     ring("1", "first");
     idle(workflows);
     ring("1", "second");

@@ -65,7 +65,6 @@ class WorkflowRecipesGuideTest {
   static class Transfers {
     static final ProcessManager<Void, Void> TRANSFER =
         ProcessManager.named("Transferring")
-            .inStrictOrder()
             .sends(AccountCommand.class)
             .on(
                 "Transfer",
@@ -144,7 +143,6 @@ class WorkflowRecipesGuideTest {
 
     static final ProcessManager<Void, Void> VOIDING =
         ProcessManager.named("Voiding")
-            .inStrictOrder()
             .sends(VoidTicket.class)
             .on(
                 "Concert",

@@ -30,6 +30,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.workflows.Doors.Lock;
 import io.holdfast.it.workflows.Doors.Visit;
+import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.holdfast.workflows.DeadlineStatus;
@@ -186,7 +187,8 @@ abstract class WorkflowsContract extends OutageContract {
     Workflows workflows =
         run(
             onRing((step, rang) ->
-                    step.send(name, new Visit("refused")).send(name, new Lock(false)).end())
+                    step.send(name, new Visit("refused")).send(name, new Lock(false)))
+                .onRefused(Visit.class, (step, refusal) -> step.end())
                 .sends(Lock.class));
     ring("1", "a");
     idle(workflows);
@@ -211,7 +213,7 @@ abstract class WorkflowsContract extends OutageContract {
   }
 
   @Test
-  void aFailingDeadlineIsCountedAndHoldsUpNoOther() {
+  void aFailingDeadlineIsCountedAndHoldsUpNoOtherProcess() {
     beforeDecision =
         command -> {
           if (command.equals(new Visit("bad"))) {
@@ -225,8 +227,7 @@ abstract class WorkflowsContract extends OutageContract {
     MeterRegistry meters = new SimpleMeterRegistry();
     WorkflowMetrics.of(workflows).bindTo(meters);
     ring("1", "bad");
-    ring("1", "good");
-
+    ring("2", "good");
     assertThat(visitorsAfter(workflows, Duration.ofMinutes(1))).containsExactly("good");
     assertThat(visitorsAfter(workflows, Duration.ofDays(1))).containsExactly("good");
     assertThat(meters.get("holdfast.deadlines.failing").tag("process", name).gauge().value())
@@ -419,15 +420,13 @@ abstract class WorkflowsContract extends OutageContract {
             "name this class in ProcessManager.sends", step -> step.send(name, new Lock(true)),
             "name this class in ProcessManager.onDeadline",
                 step -> step.schedule(Duration.ZERO, ""),
-            "register the class", step -> step.schedule(Duration.ZERO, new Unregistered()),
             "give only the part after", step -> step.send("Door|1", new Visit("")));
     Workflows workflows =
         run(
             onRing((step, rang) ->
                     bad.getOrDefault(rang.who(), it -> it)
                         .apply(step.send(name, new Visit(rang.who()))))
-                .onDeadline(Wake.class, (step, wake) -> step)
-                .onDeadline(Unregistered.class, (step, wake) -> step));
+                .onDeadline(Wake.class, (step, wake) -> step));
     bad.keySet().forEach(remedy -> ring(remedy, remedy));
     ring("good", "good");
 
@@ -445,6 +444,29 @@ abstract class WorkflowsContract extends OutageContract {
         .hasMessageContainingAll("0 services take commands", "Wake");
     assertThatThrownBy(() -> builder(InMemoryEventStore.of(Signal.class)).start())
         .hasMessageContaining("register io.holdfast.workflows.WorkflowEvent");
+  }
+
+  @Test
+  void refusesToStartWithAStoredClassThatTheSerializerLacks() {
+    EventStore lacking =
+        InMemoryEventStore.builder(system)
+            .serializer(JsonEventSerializer.of(WorkflowEvent.class, Signal.class, Visit.class))
+            .start();
+    Map<ProcessManager<?, ?>, Class<?>> managers =
+        Map.of(
+            visits().sends(Lock.class),
+            Lock.class,
+            visits().sends(Doors.Command.class),
+            Lock.class,
+            visits().onDeadline(Unregistered.class, (step, _) -> step),
+            Unregistered.class,
+            ProcessManager.named(name, 0, Counted.class, (count, _) -> count),
+            Counted.class);
+
+    managers.forEach((manager, missing) ->
+        assertThatThrownBy(() -> start(builder(lacking).run(manager)))
+            .hasMessageContainingAll(name, missing.getName(), "register"));
+    start(builder(lacking).run(visits().onDeadline(Object.class, (step, _) -> step)));
   }
 
   @Test

@@ -52,7 +52,6 @@ class WorkflowsGuideTest {
   static class Expiry {
     static final ProcessManager<?, ?> UNPAID =
         ProcessManager.named("Expiry")
-            .inStrictOrder()
             .sends(Expire.class)
             .on(
                 "Booking",
@@ -75,7 +74,6 @@ class WorkflowsGuideTest {
     static final ProcessManager<Stay, Stay> RESERVATION =
         ProcessManager.named(
                 "Reservation", new Stay("", false), Stay.class, (before, after) -> after)
-            .inStrictOrder()
             .sends(Reserve.class, Cancel.class)
             .on(
                 "Booking",

@@ -201,8 +201,13 @@ class GoingBackTest {
     return backup;
   }
 
+  /** A process that has ended since the mistake may miss an event. */
   private Tool.Result goBack() {
-    return steps.run(ExitCode.FINE, steps.returnToService("--as-of", mistake.toString()));
+    return goBack(ExitCode.NEGATIVE);
+  }
+
+  private Tool.Result goBack(int exitCode) {
+    return steps.run(exitCode, steps.returnToService("--as-of", mistake.toString()));
   }
 
   private void assertMailsAfterTheStart(String... beyondOpen) throws Exception {
@@ -285,15 +290,15 @@ class GoingBackTest {
     }
 
     takeABackup().restoreWithout();
-    String warning = "Process manager 'Expiry' no longer knows which events were parked";
-    String plan = goBack().err();
+    String warning = "no longer knows which events were parked";
+    String report = goBack().out();
 
     sameDay.restoreWithout();
-    assertThat(goBack().err()).doesNotContain(warning);
+    assertThat(goBack(ExitCode.FINE).out()).doesNotContain(warning);
     try (Shop shop = new Shop(EXPIRY)) {
       assertThat(shop.mailsWhenIdle()).isEmpty();
     }
-    assertThat(plan).contains(warning, "less than a day after");
+    assertThat(report).contains(warning, "Expiry.process|parked", "less than a day after");
   }
 
   /** A node trims the log only when it saves its second position. */

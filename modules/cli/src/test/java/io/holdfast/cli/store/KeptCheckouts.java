@@ -139,7 +139,6 @@ final class KeptCheckouts implements KeptPart {
   private ProcessManager<Void, Void> manager() {
     return ProcessManager.named(NAME)
         .from(FeedOffset.now())
-        .inStrictOrder()
         .deleteAfter(Duration.ofDays(10))
         .sends(Task.class)
         .on(
