@@ -189,6 +189,11 @@ final class SimulatedSubscription implements Host {
   }
 
   @Override
+  public CompletableFuture<?> workingTime(int events) {
+    return completedFuture(true);
+  }
+
+  @Override
   public Executor executor() {
     return Runnable::run;
   }

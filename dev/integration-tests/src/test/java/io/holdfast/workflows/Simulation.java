@@ -19,6 +19,7 @@ import io.holdfast.internal.workflows.Dispatch;
 import io.holdfast.internal.workflows.Engine;
 import io.holdfast.internal.workflows.process.Routing;
 import io.holdfast.internal.workflows.process.Targets;
+import io.holdfast.internal.workflows.progress.FirstStart;
 import io.holdfast.internal.workflows.progress.Positions;
 import io.holdfast.internal.workflows.timers.DeadlineRunner;
 import io.holdfast.internal.workflows.timers.Firings;
@@ -49,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,7 +186,8 @@ final class Simulation {
 
   private Positions positions() {
     Dispatch node = withoutCrashes();
-    return new Positions(node.engine(), node.wheel(), subscription);
+    var firstStart = new FirstStart(TRIP.definition(), node.engine().routing, subscription, 0);
+    return new Positions(node.engine(), node.wheel(), subscription, firstStart);
   }
 
   /**
@@ -556,8 +559,8 @@ final class Simulation {
   }
 
   /**
-   * Whatever the faults, a ping follows a chain that began a minute before it, not counting the
-   * time inside calls, which may just be slow. A ping of the chain's first millisecond precedes its
+   * Whatever the faults, a ping follows a chain that began or last went on a minute before it, not
+   * counting the time inside calls, which may just be slow. A ping of the chain's first millisecond precedes its
    * end, if it has begun to wait before the first link is declared. But the deadline always follows
    * the chain, and takes the later pings with it.
    */
@@ -582,13 +585,24 @@ final class Simulation {
     if (steps.contains(new Noted("tick"))) {
       violations.add("trip %s has ticked before the end of its chain".formatted(trip));
     }
-    long latestEnd = begun + MINUTE + sendingMillis(trip);
-    if (before > pingsOf(trip).stream().filter(at -> at < latestEnd).count()
+    long span = MINUTE + sendingMillis(trip);
+    Predicate<Long> mayStopIt =
+        at -> at < begun + span || deliveries(trip).anyMatch(from -> from < at && at < from + span);
+    if (before > pingsOf(trip).stream().filter(mayStopIt).count()
         || before < Math.min(waitingEarly, early)) {
       violations.add(
           "trip %s of %s has %s of the pings %s before the end of its chain"
               .formatted(trip, begun, before, pingsOf(trip)));
     }
+  }
+
+  /** When the calls began that have stored a trip's answers. */
+  private LongStream deliveries(String trip) {
+    return feed.stream()
+        .filter(event -> event.streamId().equals("Trip.process|" + trip))
+        .map(event -> event.metadata().entries().get("deliveryMillis"))
+        .filter(Number.class::isInstance)
+        .mapToLong(began -> ((Number) began).longValue());
   }
 
   /** How long the calls took that have stored a trip's answers. A frozen call is a slow one. */

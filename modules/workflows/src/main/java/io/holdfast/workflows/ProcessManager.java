@@ -11,6 +11,7 @@ import io.holdfast.internal.workflows.common.Requirements;
 import io.holdfast.internal.workflows.process.Definition;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * ProcessManager.named("Expiry")
- *     .inStrictOrder()
  *     .sends(Expire.class)
  *     .on("Booking", Placed.class, (step, placed) ->
  *         step.sendAfter(Duration.ofMinutes(15), step.processId(), new Expire()));
@@ -81,14 +81,12 @@ public final class ProcessManager<S, E> {
   }
 
   private record Options<S>(
-      FeedOffset from,
+      Optional<FeedOffset> from,
       String storedName,
       Optional<StateSnapshots<S>> snapshots,
-      Optional<Duration> retention,
-      boolean isStrict) {
+      Optional<Duration> retention) {
     static <S> Options<S> of(String name) {
-      return new Options<>(
-          FeedOffset.beginning(), name, Optional.empty(), Optional.empty(), /* isStrict= */ false);
+      return new Options<>(Optional.empty(), name, Optional.empty(), Optional.empty());
     }
   }
 
@@ -173,23 +171,21 @@ public final class ProcessManager<S, E> {
 
   /**
    * Sets where the manager begins at its first start on any node, such as {@link FeedOffset#now}.
-   * By default, it gets all events that the store already has. The position is stored, so a reset
-   * of the subscription does not deliver earlier events.
+   * Without this, that start is refused if the manager would act on events from before its actor
+   * system began. The position is stored, so a reset does not deliver earlier events.
    */
   public ProcessManager<S, E> from(FeedOffset offset) {
     return withOptions(
         new Options<>(
-            requireNonNull(offset, "offset"),
+            Optional.of(requireNonNull(offset, "offset")),
             options.storedName(),
             options.snapshots(),
-            options.retention(),
-            options.isStrict()));
+            options.retention()));
   }
 
   /**
    * Lets a renamed manager continue with the streams and the subscription of its original name.
-   * Without this, it would be a new manager, and act on all events again. Nodes with the old and
-   * the new name can run side by side.
+   * Without this, it would be a new manager. Nodes with both names can run side by side.
    */
   public ProcessManager<S, E> storedAs(String firstName) {
     return withOptions(
@@ -197,8 +193,7 @@ public final class ProcessManager<S, E> {
             options.from(),
             checked(firstName),
             options.snapshots(),
-            options.retention(),
-            options.isStrict()));
+            options.retention()));
   }
 
   /**
@@ -212,8 +207,7 @@ public final class ProcessManager<S, E> {
             options.from(),
             options.storedName(),
             Optional.of(snapshots),
-            options.retention(),
-            options.isStrict()));
+            options.retention()));
   }
 
   /**
@@ -234,25 +228,7 @@ public final class ProcessManager<S, E> {
             options.from(),
             options.storedName(),
             options.snapshots(),
-            Optional.of(delay),
-            options.isStrict()));
-  }
-
-  /**
-   * Keeps the order of a process even if your code throws. Its later messages then wait for the one
-   * that fails, and later deadlines and timed commands count as failing, too. Its later events also
-   * wait, unless a timed command fails, which cannot change the process. Without this option, they
-   * may all overtake it, and a failing deadline is dropped, with a warning, if its process ends
-   * meanwhile.
-   */
-  public ProcessManager<S, E> inStrictOrder() {
-    return withOptions(
-        new Options<>(
-            options.from(),
-            options.storedName(),
-            options.snapshots(),
-            options.retention(),
-            /* isStrict= */ true));
+            Optional.of(delay)));
   }
 
   private ProcessManager<S, E> withOptions(Options<S> changed) {
@@ -309,7 +285,8 @@ public final class ProcessManager<S, E> {
    * {@linkplain Step#send sent}, if the command's stream is closed, if an operator discards the
    * command (unless as {@link DiscardMeaning#NEVER_MIND}), or if it is {@linkplain
    * Input.Refusal#isErased erased}. Use it to compensate: a command is either accepted or refused,
-   * and never both. Without this method, a refusal is only stored and logged.
+   * and never both. A refusal that no function receives parks its process if a later command waits
+   * behind it. To let these commands go, pass {@code (step, refusal) -> step}.
    */
   @SuppressWarnings("unchecked") // The rule fits only refusals of this type.
   public <C> ProcessManager<S, E> onRefused(
@@ -347,10 +324,17 @@ public final class ProcessManager<S, E> {
 
   /** The types that the processes store, and that the store's serializer must therefore know. */
   public Set<Class<?>> storedTypes() {
-    Set<Class<?>> types = new LinkedHashSet<>(List.of(WorkflowEvent.class, core.eventType()));
+    Set<Class<?>> types = new LinkedHashSet<>(List.of(WorkflowEvent.class));
+    types.addAll(appendedTypes());
+    options.snapshots().ifPresent(given -> types.add(given.stateType()));
+    types.remove(Void.class);
+    return types;
+  }
+
+  private List<Class<?>> appendedTypes() {
+    List<Class<?>> types = new ArrayList<>(List.of(core.eventType()));
     types.addAll(commandTypes);
     rulesFor(Input.Deadline.class).forEach(rule -> types.add(rule.payloadType()));
-    options.snapshots().ifPresent(given -> types.add(given.stateType()));
     types.remove(Void.class);
     return types;
   }
@@ -440,7 +424,7 @@ public final class ProcessManager<S, E> {
     }
 
     @Override
-    public FeedOffset from() {
+    public Optional<FeedOffset> from() {
       return options.from();
     }
 
@@ -450,8 +434,8 @@ public final class ProcessManager<S, E> {
     }
 
     @Override
-    public boolean isStrict() {
-      return options.isStrict();
+    public List<Class<?>> appendedTypes() {
+      return ProcessManager.this.appendedTypes();
     }
 
     @Override

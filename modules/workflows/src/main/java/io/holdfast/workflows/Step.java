@@ -99,8 +99,8 @@ public final class Step<S, E> {
 
   /**
    * Sends a command. The commands of a process are sent in order, each after the outcome of the one
-   * before, even if that was refused. To send one only if another is accepted, use {@link
-   * ProcessManager#onAccepted}.
+   * before. After a refusal, they follow only if {@link ProcessManager#onRefused} receives it. To
+   * send one only if another is accepted, use {@link ProcessManager#onAccepted}.
    *
    * @param target the id that the command's service takes
    * @param command of a class that the manager {@linkplain ProcessManager#sends sends}

@@ -44,7 +44,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * processed the events that were acknowledged by then. Everything is retried through an outage of
  * any length. If an application function fails on an event or a command, the manager's {@link
  * #subscription} parks that stream; if it fails on a deadline, that deadline is retried with a
- * backoff of up to five minutes. All others continue.
+ * backoff of up to five minutes. Its process waits for it, and all others continue.
  */
 public final class Workflows {
   private final ActorSystem<?> system;
@@ -129,10 +129,12 @@ public final class Workflows {
 
     /**
      * Starts the managers. It does not wait for Cassandra or the cluster. They stop with the actor
-     * system.
+     * system. If the {@linkplain ProcessManager#from first start} of one is refused, the node logs
+     * an error, and {@code started()} of its {@link #subscription} fails.
      *
-     * @throws IllegalArgumentException if the serializer does not know {@link WorkflowEvent}, or if
-     *     a command does not have exactly one service. In that case, nothing is started
+     * @throws IllegalArgumentException if the serializer does not know {@link WorkflowEvent}, or an
+     *     event, command or deadline of a process, or if a command does not have exactly one
+     *     service. In that case, nothing is started
      * @throws IllegalStateException if a manager is already started on this actor system
      */
     public Workflows start() {
@@ -143,6 +145,7 @@ public final class Workflows {
       // Each checks its manager's commands, so create all before any starts.
       Map<String, RunningManager> checked = new LinkedHashMap<>();
       for (ProcessManager<?, ?> manager : managers) {
+        Requirements.knowsClasses(store, manager.name(), manager.definition().appendedTypes());
         checked.put(
             manager.name(),
             new RunningManager(system, store, manager.definition(), targets, clock, onCallEnded));

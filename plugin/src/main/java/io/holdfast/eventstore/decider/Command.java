@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 record Command<S>(
     Map<String, Source> sources,
     Scope.Factory<S> newScope,
-    Function<S, Map<String, ? extends List<?>>> decision,
+    Function<Scope<S>, Map<String, ? extends List<?>>> decision,
     @Nullable String tag,
     EventMetadata metadata,
     Reply<S, ?> reply) {

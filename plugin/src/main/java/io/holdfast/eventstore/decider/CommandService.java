@@ -448,7 +448,7 @@ public final class CommandService<C, S, E> {
           new Command<>(
               Map.of(id, Command.Source.of(this)),
               Scope.factory(this, id, () -> decider.model(command)),
-              state -> Map.of(id, decide(command, state)),
+              scope -> Map.of(id, decide(command, scope.present().get())),
               tag,
               metadata,
               reply);

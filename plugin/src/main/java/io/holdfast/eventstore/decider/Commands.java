@@ -6,12 +6,12 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventMetadata;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,22 +26,31 @@ import org.jspecify.annotations.Nullable;
  * <p>For a rule that needs the states of several streams at once, use {@link SeveralStreams}.
  */
 public final class Commands {
-  /** Combining their states decides the commands, and gives the new events by stream id. */
-  private final SeveralStreams<Map<String, List<?>>> streams;
+  /** Combining the states of one decides it, and gives its new events by stream id. */
+  private final List<SeveralStreams<Map<String, List<?>>>> commands;
+
+  private final SeveralStreams<?> streams;
 
   private final @Nullable String busyStream;
   private final @Nullable String commandId;
   private final EventMetadata metadata;
 
   Commands(SeveralStreams<Map<String, List<?>>> streams) {
-    this(streams, /* busyStream= */ null, /* commandId= */ null, EventMetadata.empty());
+    this(
+        List.of(streams),
+        streams,
+        /* busyStream= */ null,
+        /* commandId= */ null,
+        EventMetadata.empty());
   }
 
   private Commands(
-      SeveralStreams<Map<String, List<?>>> streams,
+      List<SeveralStreams<Map<String, List<?>>>> commands,
+      SeveralStreams<?> streams,
       @Nullable String busyStream,
       @Nullable String commandId,
       EventMetadata metadata) {
+    this.commands = commands;
     this.streams = streams;
     this.busyStream = busyStream;
     this.commandId = commandId;
@@ -63,17 +72,11 @@ public final class Commands {
               .formatted(others.streams.firstId()));
     }
     return new Commands(
-        streams.and(others.streams, Commands::union),
+        Stream.concat(commands.stream(), others.commands.stream()).toList(),
+        streams.and(others.streams, (own, _) -> own),
         busyStream != null ? busyStream : others.busyStream,
         commandId,
         metadata);
-  }
-
-  private static Map<String, List<?>> union(
-      Map<String, List<?>> first, Map<String, List<?>> second) {
-    Map<String, List<?>> events = new HashMap<>(first);
-    events.putAll(second);
-    return events;
   }
 
   /**
@@ -82,12 +85,12 @@ public final class Commands {
    * transaction fails with a {@link io.holdfast.eventstore.ConcurrencyException}.
    */
   public Commands withId(String commandId) {
-    return new Commands(streams, busyStream, requireNonNull(commandId, "commandId"), metadata);
+    return new Commands(commands, streams, busyStream, requireNonNull(commandId, "commandId"), metadata);
   }
 
   /** This transaction with metadata for all its events. */
   public Commands withMetadata(EventMetadata metadata) {
-    return new Commands(streams, busyStream, commandId, requireNonNull(metadata, "metadata"));
+    return new Commands(commands, streams, busyStream, commandId, requireNonNull(metadata, "metadata"));
   }
 
   /**
@@ -105,12 +108,12 @@ public final class Commands {
    * one counts.
    */
   public Commands withSharedCommit() {
-    return new Commands(streams, streams.firstId(), commandId, metadata);
+    return new Commands(commands, streams, streams.firstId(), commandId, metadata);
   }
 
   /**
    * Decides the commands, and appends their events. If another writer changed any of the streams
-   * first, all commands are decided again.
+   * first, the commands to these streams are decided again.
    *
    * @return fails as {@link CommandService#handle(String, Object, EventMetadata)} does
    */
@@ -137,7 +140,7 @@ public final class Commands {
   }
 
   private <R> CompletionStage<R> start(Command.Reply<List<Object>, R> reply) {
-    return streams.start(streams::combine, commandId, metadata, busyStream, reply);
+    return streams.start(new Decisions(commands)::on, commandId, metadata, busyStream, reply);
   }
 
   private Committed committed(List<Object> states, Map<String, AppendBatchResult> appended) {

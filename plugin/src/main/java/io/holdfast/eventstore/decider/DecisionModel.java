@@ -340,7 +340,9 @@ public abstract class DecisionModel<S> {
 
     @Override
     DecisionModel<R> afterAll(List<StreamDomainEvent<?>> events) {
-      return new Joined<>(one.afterAll(events), other.afterAll(events), join);
+      return events.isEmpty()
+          ? this
+          : new Joined<>(one.afterAll(events), other.afterAll(events), join);
     }
 
     @Override

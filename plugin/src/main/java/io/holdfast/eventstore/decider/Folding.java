@@ -90,7 +90,7 @@ final class Folding<S, E> {
     this.beforeRead = folded;
   }
 
-  private DecisionModel<S> model() {
+  DecisionModel<S> model() {
     return afterDecisions == null ? folded.model() : afterDecisions;
   }
 

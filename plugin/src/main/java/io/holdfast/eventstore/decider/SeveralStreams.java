@@ -182,7 +182,7 @@ public final class SeveralStreams<S> {
    * tag.
    */
   <R> CompletionStage<R> start(
-      Function<List<Object>, Map<String, ? extends List<?>>> decision,
+      Function<Scope<List<Object>>, Map<String, ? extends List<?>>> decision,
       @Nullable String commandId,
       EventMetadata metadata,
       @Nullable String busyStream,

@@ -31,8 +31,7 @@ record Step(
     Map<String, ? extends List<?>> decided;
     try {
       scope.streams().forEach((id, stream) -> results.put(id, earlierResult(command, stream)));
-      decided =
-          isRetry(command, scope) ? Map.of() : command.decision().apply(scope.present().get());
+      decided = isRetry(command, scope) ? Map.of() : command.decision().apply(scope);
     } catch (Throwable thrown) {
       Map<String, Set<String>> subjects = new HashMap<>();
       scope.streams().forEach((id, stream) -> subjects.put(id, stream.subjects()));

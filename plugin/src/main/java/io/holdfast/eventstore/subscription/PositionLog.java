@@ -5,6 +5,7 @@ import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -46,6 +47,14 @@ public interface PositionLog {
    *     together with the parked events, unless an operator has discarded them
    */
   record Resumption(FeedOffset offset, List<UnhandledEvents> replays) {}
+
+  /**
+   * Called at a start while no subscription of this name is stored. A {@link
+   * io.holdfast.eventstore.RejectedException} refuses the start, and nothing is stored.
+   */
+  default CompletionStage<?> beforeFirstStart() {
+    return CompletableFuture.completedFuture(true);
+  }
 
   /**
    * Called before an instance handles its first event, at most once per poll while it moves, and

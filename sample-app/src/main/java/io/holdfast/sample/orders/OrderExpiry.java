@@ -8,6 +8,7 @@ import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.sample.orders.OrderEvent.OrderCancelled;
 import io.holdfast.sample.orders.OrderEvent.OrderPlaced;
 import io.holdfast.workflows.ProcessManager;
@@ -31,6 +32,7 @@ public final class OrderExpiry {
 
   private static final ProcessManager<?, ?> UNPAID =
       ProcessManager.named(NAME)
+          .from(FeedOffset.beginning())
           .sends(Expire.class)
           .on(
               PaymentTerm.STREAMS,

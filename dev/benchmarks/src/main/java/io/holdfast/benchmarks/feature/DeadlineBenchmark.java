@@ -11,6 +11,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StreamDecider;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.Step;
 import io.holdfast.workflows.WorkflowEvent;
@@ -53,6 +54,7 @@ final class DeadlineBenchmark {
 
   private static final ProcessManager<?, ?> ALARM =
       ProcessManager.named("Alarm")
+          .from(FeedOffset.beginning())
           .sends(Ring.class)
           .on("Plan", Planned.class, DeadlineBenchmark::plan);
 

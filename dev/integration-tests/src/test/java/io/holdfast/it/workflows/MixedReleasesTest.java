@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.eventstore.Blocking;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.feed.ParkedEvent;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestConfig;
@@ -26,6 +28,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,7 +79,6 @@ class MixedReleasesTest {
     static Workflows run(EventStore store) {
       ProcessManager<Void, Void> manager =
           ProcessManager.named(NAME)
-              .inStrictOrder()
               .sends(Visit.class)
               .on(
                   "Order",
@@ -93,8 +99,19 @@ class MixedReleasesTest {
                   });
       return Workflows.builder(store)
           .service(Visit.class, Doors.on(store, command -> {}))
-          .run(manager)
+          .run(inStrictOrder(manager))
           .start();
+    }
+
+    /** The release has this order only as an option. */
+    private static ProcessManager<?, ?> inStrictOrder(ProcessManager<?, ?> manager) {
+      try {
+        return (ProcessManager<?, ?>) ProcessManager.class.getMethod("inStrictOrder").invoke(manager);
+      } catch (NoSuchMethodException always) {
+        return manager;
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException(e);
+      }
     }
 
     /** Each request says whether to hold, until one says to leave. */
@@ -105,6 +122,88 @@ class MixedReleasesTest {
         Blocking.await(run(store).subscription(NAME).started());
         for (String next = requests.next(); !next.equals("leave"); next = requests.next()) {
           isHolding = next.equals("hold");
+          ReleasedProgram.answer(next);
+        }
+        return "left";
+      });
+    }
+  }
+
+  /** Another program of both builds, with their default options. The door "poor" is locked. */
+  static final class Bank {
+    record Requested(String payer) {}
+
+    record Audited() {}
+
+    /** Sends the credit without waiting for the debit's answer. */
+    record Rushed() {}
+
+    record Signed() {}
+
+    record Fee() {}
+
+    static final EventSerializer SERIALIZER =
+        JsonEventSerializer.of(
+            WorkflowEvent.class,
+            Requested.class,
+            Audited.class,
+            Rushed.class,
+            Signed.class,
+            Fee.class,
+            Doors.Command.class,
+            Doors.Event.class);
+
+    static Workflows run(EventStore store, boolean isFeeBroken) {
+      ProcessManager<Void, Void> manager =
+          ProcessManager.named("Bank")
+              .sends(Visit.class)
+              .on(
+                  "Transfer",
+                  Requested.class,
+                  (step, it) -> step.send(it.payer(), new Visit("debit " + step.processId())))
+              .onAccepted(
+                  Visit.class,
+                  (step, it) ->
+                      it.visitor().startsWith("debit") ? Service.visit(step, "credit") : step)
+              .onRefused(Visit.class, (step, _) -> Service.visit(step, "declined"))
+              .on("Transfer", Audited.class, (step, _) -> Service.visit(step, "audit"))
+              .on(
+                  "Transfer",
+                  Rushed.class,
+                  (step, _) -> Service.visit(step.send("poor", new Visit("debit")), "credit").end())
+              .on(
+                  "Transfer",
+                  Signed.class,
+                  (step, _) -> step.schedule(Duration.ofMillis(-1), new Fee()))
+              .onDeadline(
+                  Fee.class,
+                  (step, _) -> {
+                    if (isFeeBroken) {
+                      throw new IllegalStateException("a bug");
+                    }
+                    return Service.visit(step, "fee");
+                  });
+      Workflows workflows =
+          Workflows.builder(store)
+              .service(Visit.class, Doors.on(store, command -> {}))
+              .run(manager)
+              .start();
+      Blocking.await(workflows.subscription("Bank").started());
+      return workflows;
+    }
+
+    /** Each request starts or stops the manager, until one says to leave. */
+    public static void main(String[] arguments) throws IOException {
+      ReleasedProgram.asNode((system, requests) -> {
+        EventStore store = EventStore.builder(system).serializer(SERIALIZER).start();
+        Blocking.await(store.ready());
+        List<Workflows> started = new ArrayList<>();
+        for (String next = requests.next(); !next.equals("leave"); next = requests.next()) {
+          if (next.equals("start")) {
+            started.add(run(store, /* isFeeBroken= */ true));
+          } else {
+            Blocking.await(started.getLast().stop());
+          }
           ReleasedProgram.answer(next);
         }
         return "left";
@@ -200,6 +299,113 @@ class MixedReleasesTest {
       get(second.stop());
       Service.run(store);
       await().untilAsserted(() -> assertThat(copies()).isEmpty());
+    }
+  }
+
+  private final AtomicInteger transfers = new AtomicInteger();
+
+  private void append(String transfer, Object event) {
+    get(store.streams("Transfer", Object.class).append(transfer, event));
+  }
+
+  private void awaitVisit(String door, String visitor) {
+    await().pollDelay(Duration.ZERO).until(() -> Doors.visitors(store, door).contains(visitor));
+  }
+
+  /** Keeps 30 transfers in flight. Each third one is declined. */
+  private void transferUntil(AtomicBoolean isOver) {
+    while (!isOver.get()) {
+      int number = transfers.get();
+      append("t" + number, new Bank.Requested(number % 3 == 0 ? "poor" : "rich"));
+      append("t" + number, new Bank.Audited());
+      transfers.incrementAndGet();
+      if (number >= 30) {
+        awaitVisit("t" + (number - 30), "audit");
+      }
+    }
+  }
+
+  private void awaitMoreTransfers() {
+    int enough = transfers.get() + 60;
+    await().until(() -> transfers.get() > enough);
+  }
+
+  private void rollOutAndBack(ReleasedProgram old) throws InterruptedException {
+    append("overtaken", new Bank.Signed());
+    append("overtaken", new Bank.Audited());
+    awaitVisit("overtaken", "audit");
+    awaitMoreTransfers();
+
+    Workflows first = Bank.run(store, /* isFeeBroken= */ false);
+    DurableSubscription subscription = first.subscription("Bank");
+    get(subscription.rescale(4));
+    await().until(() -> IntStream.range(0, 4).filter(subscription::runsHere).count() == 2);
+    awaitMoreTransfers();
+
+    assertThat(old.ask("stop")).isEqualTo("stop");
+    append("rushed", new Bank.Rushed());
+    awaitVisit("overtaken", "fee");
+    await().until(() -> !get(subscription.parked()).isEmpty());
+
+    assertThat(old.ask("start")).isEqualTo("start");
+    get(first.stop());
+    awaitMoreTransfers();
+  }
+
+  @Test
+  void eachTransferIsBookedOnceThroughARolloutAndARollbackUnderLoad() throws Exception {
+    AtomicBoolean isOver = new AtomicBoolean();
+    try (TestCluster cluster =
+            TestCluster.start(CASSANDRA, keyspace, 1, "", it -> it.serializer(Bank.SERIALIZER));
+        ReleasedProgram old =
+            ReleasedProgram.start(
+                Release.latest(),
+                TestConfig.node(
+                    CASSANDRA, keyspace, ReleasedProgram.joining(cluster.node(0).system())),
+                Bank.class,
+                "");
+        ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      store = cluster.store(0);
+      get(Doors.on(store, command -> {}).handle("poor", new Doors.Lock(true)));
+      assertThat(old.ask("start")).isEqualTo("start");
+
+      CompletableFuture<Void> load = CompletableFuture.runAsync(() -> transferUntil(isOver), thread);
+      Workflows last;
+      try {
+        rollOutAndBack(old);
+        last = Bank.run(store, /* isFeeBroken= */ false);
+        assertThat(old.ask("leave")).isEqualTo("left");
+        awaitMoreTransfers();
+      } finally {
+        isOver.set(true);
+      }
+      get(load);
+
+      DurableSubscription subscription = last.subscription("Bank");
+      assertThat(get(subscription.parked()))
+          .map(ParkedEvent::streamId)
+          .containsExactly("Bank.process|rushed");
+      get(subscription.discardParked(get(subscription.parked()).getFirst()));
+      get(last.awaitIdle(Patience.LIMIT));
+      assertThat(get(last.process("Bank", "rushed")).orElseThrow().openCommands()).isEmpty();
+      assertBookedOnce();
+    }
+  }
+
+  private void assertBookedOnce() {
+    System.out.println(transfers + " transfers");
+    assertThat(Doors.visitors(store, "rushed")).isEmpty();
+    assertThat(Doors.visitors(store, "overtaken")).containsExactly("audit", "fee");
+    assertThat(Doors.visitors(store, "rich"))
+        .containsExactlyInAnyOrderElementsOf(
+            IntStream.range(0, transfers.get())
+                .filter(number -> number % 3 != 0)
+                .mapToObj(number -> "debit t" + number)
+                .toList());
+    for (int number = 0; number < transfers.get(); number++) {
+      assertThat(Doors.visitors(store, "t" + number))
+          .as("transfer %s", number)
+          .containsExactly(number % 3 == 0 ? "declined" : "credit", "audit");
     }
   }
 }

@@ -22,6 +22,7 @@ final class ReferenceProcess {
   private int state;
   private boolean takesInputs = true;
   private boolean takesAnswers = true;
+  private boolean isParked;
 
   ReferenceProcess(String id) {
     this.id = id;
@@ -43,7 +44,9 @@ final class ReferenceProcess {
   }
 
   void runUntil(ProcessManager<Integer, Stepped> build, Instant now) {
-    while (!queue.isEmpty() && !queue.get(0).due().orElse(now).isAfter(now)) {
+    while (!isParked
+        && !queue.isEmpty()
+        && !queue.get(0).due().orElse(now).isAfter(now)) {
       Message next = queue.remove(0);
       if (!(next.payload() instanceof Visit visit)) {
         take(build, new Input.Deadline(next.payload()), next.due().orElseThrow());
@@ -55,6 +58,8 @@ final class ReferenceProcess {
       if (next.target().orElseThrow().equals(id)) {
         visitors.add(visit.visitor());
         answer = Input.accepted(id, visit);
+      } else if (next.due().isEmpty() && !takesAnswers) {
+        isParked = queue.stream().anyMatch(later -> later.due().isEmpty());
       }
       if (next.due().isEmpty() && takesAnswers) {
         react(build, answer, now);

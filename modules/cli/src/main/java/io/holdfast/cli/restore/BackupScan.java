@@ -115,6 +115,11 @@ final class BackupScan {
           .or(() -> cut.doubts().stream().findFirst())
           .ifPresent(loss -> losses.put(cut.id(), loss));
     }
+    for (String manager : managers) {
+      longStep
+          .loss(manager, cuts)
+          .ifPresent(loss -> losses.put(ManagerStreams.progressLogOf(manager), loss));
+    }
     Set<LoggedBatch> voids = new HashSet<>(entries);
     voids.removeIf(it ->
         !requireNonNull(byId.get(it.persistenceId()))
@@ -125,7 +130,6 @@ final class BackupScan {
         cuts,
         voids,
         unlisted,
-        managers,
         longStep.findOwedInputs(managers, byId),
         isKnownCommitLater(),
         losses,

@@ -13,7 +13,6 @@ import java.util.UUID;
  * @param streams those that were used near or after that time
  * @param voids the entries that the feed must skip
  * @param unlisted the writers whose logs the backup has, but not their entries in the list
- * @param managersWithoutPosition those that take a {@link LongStepBack}
  * @param owedInputs the events that managers must get again, and cannot find themselves
  * @param isKnownCommitLater whether the commit that {@code settings} names may be after that time
  * @param losses by stream or durable state, how it differs from what it was at that time
@@ -23,7 +22,6 @@ record CutPlan(
     List<StreamCut> streams,
     Set<LoggedBatch> voids,
     Set<UUID> unlisted,
-    Set<String> managersWithoutPosition,
     List<LongStepBack.OwedInput> owedInputs,
     boolean isKnownCommitLater,
     SortedMap<String, String> losses,

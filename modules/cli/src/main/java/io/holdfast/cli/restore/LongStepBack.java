@@ -8,7 +8,6 @@ import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.PassRunner;
-import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.feed.FeedFilter;
@@ -28,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -42,7 +43,7 @@ import java.util.function.IntConsumer;
  * <p>This misses an event that was parked at the cut, and was replayed after its process had ended.
  * Such a replay stores no step, and only the deleted part of the log has named the event. Guessing
  * is not safe: other events without a step are older than their function, or their process is
- * deleted. So the plan has a {@link #warning}.
+ * deleted. So the cut has a {@link #loss} if it reopens a process.
  *
  * <p>Methods block.
  */
@@ -50,11 +51,36 @@ record LongStepBack(Reads reads, PassRunner runner) {
   /** An event that stays, although its step goes. */
   record OwedInput(String manager, String streamId, long version) {}
 
-  static String warning(String manager) {
-    return ("Warning: Process manager '%s' no longer knows which events were parked at that time. If one was replayed after"
-            + " its process had ended, the process will not get it again. To avoid that, load a backup that was taken"
-            + " less than a day after that time.")
-        .formatted(Printable.of(manager));
+  private static final int MAX_NAMED = 10;
+
+  /** Empty unless the cut removes the end of one of the manager's processes. */
+  Optional<String> loss(String manager, List<StreamCut> cuts) {
+    List<StreamCut> processes =
+        cuts.stream()
+            .filter(it -> ManagerStreams.ofProcess(it.id()).equals(Optional.of(manager)))
+            .toList();
+    SortedSet<String> reopened = new ConcurrentSkipListSet<>();
+    IntConsumer read =
+        i ->
+            new StoredRows(reads)
+                .forEachRemoved(
+                    processes.get(i),
+                    row -> {
+                      if (OverdueDeadlines.endsInputs(row)) {
+                        reopened.add(processes.get(i).id());
+                      }
+                    });
+    if (!processes.isEmpty()) {
+      runner.run(new Pass("Later ends", processes.size(), read));
+    }
+
+    return Optional.of(reopened)
+        .filter(it -> !it.isEmpty())
+        .map(ids ->
+            ("it no longer knows which events were parked then. A process misses such an event if it ended before"
+                    + " the replay. Since then, %s ended, such as %s. Check these, or load a backup that was taken"
+                    + " less than a day after that time")
+                .formatted(ids.size(), String.join(", ", ids.stream().limit(MAX_NAMED).toList())));
   }
 
   /** The manager whose progress log this is, if the cut would leave a slice without a position. */

@@ -15,6 +15,10 @@ final class ManagerStreams {
     return manager + SUBSCRIPTION;
   }
 
+  static String progressLogOf(String manager) {
+    return manager + PROGRESS_LOG;
+  }
+
   /** The streams of which one has what the manager has decided. */
   static List<String> decisionsOf(String manager) {
     return List.of(manager + ".start|marks", manager + PROGRESS_LOG);

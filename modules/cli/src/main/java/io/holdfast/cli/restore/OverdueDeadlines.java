@@ -37,30 +37,36 @@ record OverdueDeadlines(Reads reads, Instant now) {
     private final Map<String, Boolean> isCommandById = new HashMap<>();
 
     void add(EventRow row) {
-      String type = row.content() instanceof StreamEvent event ? event.data().type() : "";
+      String type = typeOf(row);
       if (type.equals(SET)) {
         JsonNode set = LINES.write(row).path("data");
         if (set.path("dueMillis").asLong(Long.MAX_VALUE) <= now.toEpochMilli()) {
           isCommandById.put(set.path("id").asText(), !set.path("target").asText().isEmpty());
         }
-      } else if (type.equals(ANSWERED) && count() > 0) {
-        String id = LINES.write(row).path("data").path("id").asText();
-        isCommandById.remove(id);
-        if (id.equals("end-when-answered")) {
-          dropDeadlines();
-        }
-      } else if (type.equals(ENDED)) {
-        dropDeadlines();
+      } else if (count() > 0 && endsInputs(row)) {
+        isCommandById.values().removeIf(isCommand -> !isCommand);
+      } else if (count() > 0 && type.equals(ANSWERED)) {
+        isCommandById.remove(idIn(row));
       }
     }
 
-    private void dropDeadlines() {
-      isCommandById.values().removeIf(isCommand -> !isCommand);
-    }
-
-    long count() {
+  long count() {
       return isCommandById.size();
     }
+  }
+
+  private static String typeOf(EventRow row) {
+    return row.content() instanceof StreamEvent event ? event.data().type() : "";
+  }
+
+  private static String idIn(EventRow answer) {
+    return LINES.write(answer).path("data").path("id").asText();
+  }
+
+  /** Whether a process takes no events and deadlines after this row. */
+  static boolean endsInputs(EventRow row) {
+    return typeOf(row).equals(ENDED)
+        || (typeOf(row).equals(ANSWERED) && idIn(row).equals("end-when-answered"));
   }
 
   /** By manager. It scans the table {@code events}, and reads the processes that may have any. */

@@ -274,7 +274,6 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
       CutPlan plan = cut.get();
       plan.losses()
           .forEach((id, loss) -> tell("Stream '%s' may not be as it was: %s".formatted(id, loss)));
-      plan.managersWithoutPosition().forEach(manager -> tell(LongStepBack.warning(manager)));
       steps.add(
           "remove %s of %s from after %s, and save them in %s first"
               .formatted(

@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
     description =
         "Forgets parked events, which are then never handled. The events themselves stay in their"
             + " streams. Events that only wait behind a dropped one are then handled. A dropped command of a process manager"
-            + " counts as refused, so the manager's onRefused compensates for it, unless you pass"
-            + " --never-mind.")
+            + " counts as refused, unless you pass --never-mind. The manager's onRefused then compensates"
+            + " for it; without one, the commands behind it are dropped, too.")
 final class ParkedDropCommand extends ParkedChangeCommand {
   /** The result, for other programs. */
   record Dropped(String subscription, int dropped) {}
@@ -25,8 +25,8 @@ final class ParkedDropCommand extends ParkedChangeCommand {
   @Option(
       names = "--never-mind",
       description =
-          "Does not run onRefused for a dropped command of a process manager. Use it if you have"
-              + " compensated by hand. Nodes of release 37a8bd50 ignore it.")
+          "Does not run onRefused for a dropped command of a process manager, and sends the commands"
+              + " behind it. Use it if you have compensated by hand. Nodes of release 37a8bd50 ignore it.")
   private boolean neverMind;
 
   @Override
@@ -36,8 +36,8 @@ final class ParkedDropCommand extends ParkedChangeCommand {
       return effect;
     }
     return neverMind
-        ? "will not run onRefused for a dropped command, and " + effect
-        : "will run onRefused for each dropped command (--never-mind prevents this compensation), and "
+        ? "will not run onRefused for a dropped command, will send the commands behind it, and " + effect
+        : "will run onRefused for each dropped command, or else drop the commands behind it (--never-mind prevents both), and "
             + effect;
   }
 

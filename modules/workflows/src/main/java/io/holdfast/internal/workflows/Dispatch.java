@@ -165,7 +165,10 @@ public record Dispatch(Engine engine, TimingWheel wheel, Host host) implements F
 
     private CompletionStage<?> sendBriefly(String processId) {
       long version = requireNonNull(chores.get(processId)).version();
-      CompletableFuture<Boolean> timeIsUp = host.sendingTime().thenApply(over -> false);
+      CompletableFuture<Boolean> timer = host.sendingTime().thenApply(over -> false);
+      CompletableFuture<Boolean> timeIsUp =
+          timer.applyToEither(
+              engine.queues.whenSlow(processId, timer).thenApply(_ -> false), over -> over);
       return engine
           .queues
           .sendCommands(

@@ -16,7 +16,6 @@ import io.holdfast.internal.workflows.process.Targets;
 import io.holdfast.internal.workflows.process.VirtualTime;
 import io.holdfast.internal.workflows.progress.FormerMarks;
 import io.holdfast.internal.workflows.progress.ProgressLog;
-import io.holdfast.internal.workflows.queue.FailedMessages;
 import io.holdfast.internal.workflows.queue.InputCopies;
 import io.holdfast.internal.workflows.queue.ProcessQueues;
 import io.holdfast.internal.workflows.queue.WaitingInputs;
@@ -47,7 +46,6 @@ public final class Engine {
   public final Inputs inputs;
   public final InputCopies copies;
 
-  private final FailedMessages failed;
   private final Optional<Retention> retention;
   private final Host host;
 
@@ -78,10 +76,8 @@ public final class Engine {
     this.copies = new InputCopies(routing, host.executor());
     WaitingInputs waiting = new WaitingInputs(routing, processes, copies, new VirtualTime(clock));
     this.outbox = new Outbox(processes, delivery, start, discards, waiting, host, onCallEnded);
-    this.failed = new FailedMessages(definition);
-    this.queues =
-        new ProcessQueues(failed, processes.messages, outbox, start, clock, host.executor());
-    Arrivals arrivals = new Arrivals(processes, queues, waiting, failed, clock);
+    this.queues = new ProcessQueues(processes.messages, outbox, start, clock, host);
+    Arrivals arrivals = new Arrivals(processes, queues, waiting, clock);
     this.inputs = new Inputs(definition, routing, processes, log, arrivals, host);
     this.retention =
         definition
@@ -117,9 +113,7 @@ public final class Engine {
     return new Firings.Target() {
       @Override
       public boolean isObsolete(DeadlineQueued entry) {
-        return entry.failures() == 0
-            && !failed.hasAnyOf(entry.processId())
-            && processes.hasOutlived(entry);
+        return entry.failures() == 0 && processes.hasOutlived(entry);
       }
 
       @Override

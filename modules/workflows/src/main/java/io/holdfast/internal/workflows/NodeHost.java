@@ -30,6 +30,7 @@ final class NodeHost implements Host {
   private static final Duration OUTAGE_BACKOFF = Duration.ofSeconds(1);
   private static final Duration SENDING_TIME = Duration.ofMillis(100);
   private static final Duration ANSWERING_TIME = Duration.ofSeconds(1);
+  private static final Duration TIME_PER_EVENT = Duration.ofMillis(2);
   private static final Duration HANDLED_TIMEOUT = Duration.ofSeconds(2);
 
   /** Deadlines that become due within this time share a call of {@link #awaitPassed}. */
@@ -156,6 +157,11 @@ final class NodeHost implements Host {
   @Override
   public CompletableFuture<?> answeringTime() {
     return after(ANSWERING_TIME);
+  }
+
+  @Override
+  public CompletableFuture<?> workingTime(int events) {
+    return after(TIME_PER_EVENT.multipliedBy(events));
   }
 
   private CompletableFuture<?> after(Duration time) {

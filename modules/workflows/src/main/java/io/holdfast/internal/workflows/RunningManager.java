@@ -7,10 +7,12 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.eventstore.ManagerViews;
 import io.holdfast.internal.workflows.process.Definition;
 import io.holdfast.internal.workflows.process.Routing;
 import io.holdfast.internal.workflows.process.Targets;
+import io.holdfast.internal.workflows.progress.FirstStart;
 import io.holdfast.internal.workflows.progress.Positions;
 import io.holdfast.internal.workflows.timers.DeadlineThread;
 import io.holdfast.internal.workflows.timers.TimingWheel;
@@ -32,6 +34,7 @@ public final class RunningManager {
   private final Definition<?, ?> definition;
   private final NodeHost host;
   private final Engine engine;
+  private final FirstStart firstStart;
   private final Runnable onCallEnded;
   private volatile @Nullable DurableSubscription subscription;
 
@@ -56,8 +59,14 @@ public final class RunningManager {
     TimingWheel wheel =
         new TimingWheel(definition.storedName(), routing.processes().store(), clock, this::grown);
     this.engine = new Engine(definition, routing, targets, wheel, clock, host, onCallEnded);
+    this.firstStart = new FirstStart(definition, routing, host, beginningOf(system, clock));
     this.deadlines = new DeadlineThread(system, definition.storedName(), wheel, engine, host);
     this.inspection = new Inspection(definition.storedName(), engine, deadlines.wheel);
+  }
+
+  /** When the actor system began. The clock of a test may be behind the real one. */
+  private static long beginningOf(ActorSystem<?> system, InstantSource clock) {
+    return system.startTime() - Math.max(0, System.currentTimeMillis() - clock.millis());
   }
 
   private void grown(String slot) {
@@ -66,12 +75,12 @@ public final class RunningManager {
 
   public void start() {
     Dispatch dispatch = new Dispatch(engine, deadlines.wheel, host);
-    Positions positions = new Positions(engine, deadlines.wheel, host);
+    Positions positions = new Positions(engine, deadlines.wheel, host, firstStart);
     TypedStreams<Object> processes = engine.routing.processes();
     DurableSubscription started =
         DurableSubscription.named(processes.entityType())
             .filter(engine.routing.filter())
-            .from(definition.from())
+            .from(definition.from().orElse(FeedOffset.beginning()))
             .onFailure(FailurePolicy.parkStream())
             .refuseSkipping()
             .allowQuickTakeover()

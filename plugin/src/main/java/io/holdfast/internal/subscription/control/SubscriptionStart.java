@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.eventstore.subscription.PositionLog;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.async.Backoff;
 import io.holdfast.internal.async.Clocks;
@@ -160,7 +161,7 @@ final class SubscriptionStart {
   }
 
   private void run() {
-    retried(() -> registry.store().register(consumer.name(), consumer.instances(), from))
+    retried(this::register)
         .thenCompose(this::electAndHost)
         .whenComplete((running, failure) -> {
           if (failure != null) {
@@ -169,6 +170,29 @@ final class SubscriptionStart {
             runUntilStopAsked(running);
           }
         });
+  }
+
+  private CompletionStage<Subscription> register() {
+    return consumer
+        .positionLog()
+        .map(this::askIfFirst)
+        .orElse(completedFuture(true))
+        .thenCompose(_ -> registry.store().register(consumer.name(), consumer.instances(), from));
+  }
+
+  /** A refusal does not count if another node has stored the subscription meanwhile. */
+  private CompletionStage<Boolean> askIfFirst(PositionLog log) {
+    Supplier<CompletionStage<Boolean>> exists =
+        () -> registry.store().find(consumer.name()).thenApply(Optional::isPresent);
+    return exists
+        .get()
+        .thenCompose(
+            found -> found ? completedFuture(true) : log.beforeFirstStart().thenApply(_ -> true))
+        .exceptionallyCompose(failure ->
+            exists
+                .get()
+                .thenCompose(found ->
+                    found ? completedFuture(true) : CompletableFuture.failedFuture(failure)));
   }
 
   private void runUntilStopAsked(Started running) {

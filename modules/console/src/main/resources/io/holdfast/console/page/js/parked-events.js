@@ -136,8 +136,8 @@ export function parkedEvents(name, { signal, onChange }) {
       content: [
         h("p", {}, `The subscription ${name} will never handle ${events.length === 1 ? "it" : "them"}, unless it is reset. In ${events.length === 1 ? "its stream, the event stays" : "their streams, the events stay"}.`),
         name.endsWith(".process") && [
-          h("p", { class: "note warn" }, "A dropped command counts as refused, so the manager's onRefused will compensate for it, unless you tick this box."),
-          h("label", { class: "check" }, neverMind, "Never mind: do not compensate"),
+          h("p", { class: "note warn" }, "A dropped command counts as refused, so the manager's onRefused will compensate for it. Without one, the commands behind it are dropped, too."),
+          h("label", { class: "check" }, neverMind, "Never mind: do not compensate, and send the later commands"),
         ],
       ],
       submit: async () => {

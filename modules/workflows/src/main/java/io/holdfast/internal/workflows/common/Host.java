@@ -55,5 +55,8 @@ public interface Host {
   /** Completes when the events of a batch have waited long enough for the answers before them. */
   CompletableFuture<?> answeringTime();
 
+  /** Completes when a busy node has usually sent the commands for a number of events. */
+  CompletableFuture<?> workingTime(int events);
+
   Executor executor();
 }

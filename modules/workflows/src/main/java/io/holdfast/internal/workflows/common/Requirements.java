@@ -5,7 +5,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.workflows.WorkflowEvent;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Checks that processes and unique keys share. */
 public final class Requirements {
@@ -35,5 +39,25 @@ public final class Requirements {
                 .formatted(type.getSimpleName(), WorkflowEvent.class.getName()));
       }
     }
+  }
+
+  /** A serializer that names no classes at all cannot be checked. */
+  public static void knowsClasses(EventStore store, String manager, List<Class<?>> declared) {
+    Collection<Class<?>> known =
+        store.serializer().map(it -> it.payloadClasses().values()).orElse(List.of());
+    for (Class<?> type : declared.stream().flatMap(Requirements::casesOf).toList()) {
+      if (!known.isEmpty()
+          && known.stream().noneMatch(it -> type.isAssignableFrom(it) || it.isAssignableFrom(type))) {
+        throw new IllegalArgumentException(
+            "process manager '%s' may store a %s, which the store's serializer does not know; register this class with it"
+                .formatted(manager, type.getName()));
+      }
+    }
+  }
+
+  private static Stream<Class<?>> casesOf(Class<?> type) {
+    return type.isSealed() && !type.isEnum() && Modifier.isAbstract(type.getModifiers())
+        ? Stream.of(type.getPermittedSubclasses()).flatMap(Requirements::casesOf)
+        : Stream.of(type);
   }
 }

@@ -11,10 +11,8 @@ import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.common.Loop;
 import io.holdfast.internal.workflows.common.StageFailures;
 import io.holdfast.internal.workflows.process.ProcessState;
-import io.holdfast.internal.workflows.process.ProcessState.Queued;
 import io.holdfast.internal.workflows.process.ProcessStreams;
 import io.holdfast.internal.workflows.progress.Offer;
-import io.holdfast.internal.workflows.queue.FailedMessages;
 import io.holdfast.internal.workflows.queue.OutOfTurnException;
 import io.holdfast.internal.workflows.queue.ProcessQueues;
 import io.holdfast.internal.workflows.queue.WaitingInputs;
@@ -44,7 +42,6 @@ public record Arrivals(
     ProcessStreams processes,
     ProcessQueues queues,
     WaitingInputs waiting,
-    FailedMessages failed,
     InstantSource clock) {
   /** The subscription does not stop to read a longer queue of waiting events. */
   private static final int MAX_BRIEF_QUEUE = 250;
@@ -55,7 +52,9 @@ public record Arrivals(
   /** The facts that the events of one batch share. Thread-safe. */
   static final class Batch {
     private final Host host;
+    private final int size;
     private final AtomicReference<CompletableFuture<?>> answeringTime = new AtomicReference<>();
+    private final AtomicReference<CompletableFuture<?>> workingTime = new AtomicReference<>();
 
     /** The processes in which an event has had to wait. Their later events do not try. */
     private final Set<String> blocked = ConcurrentHashMap.newKeySet();
@@ -69,6 +68,7 @@ public record Arrivals(
 
     Batch(List<FeedEvent> events, Host host) {
       this.host = host;
+      this.size = events.size();
       this.splitStreams =
           events.stream()
               .filter(it -> !it.last() || it.event().part() > 0)
@@ -80,6 +80,12 @@ public record Arrivals(
     private CompletableFuture<?> timeIsUp() {
       return requireNonNull(
           answeringTime.updateAndGet(begun -> begun == null ? host.answeringTime() : begun));
+    }
+
+    /** Until then, a command may be slow only because the whole batch is sending. */
+    private CompletableFuture<?> workIsDone() {
+      return requireNonNull(
+          workingTime.updateAndGet(begun -> begun == null ? host.workingTime(size) : begun));
     }
 
     void addWaiting(String processId, StreamDomainEvent<?> event) {
@@ -144,13 +150,18 @@ public record Arrivals(
   private CompletionStage<Boolean> takeAfterEarlier(
       Routed it, ProcessStreams.Seen seen, Batch batch) {
     CompletableFuture<?> timeIsUp = batch.timeIsUp();
-    return queues
+    CompletableFuture<?> workIsDone = batch.workIsDone();
+    CompletionStage<Boolean> inTime =
+        queues
         .takeAt(
             it.processId(),
             timeOf(it),
             () -> !timeIsUp.isDone() && !batch.isBlocked(it.processId()),
             later -> takeInTurn(it, seen, later).exceptionallyCompose(Arrivals::falseIfOutOfTurn))
         .applyToEither(timeIsUp.thenApply(over -> false), isTaken -> isTaken);
+    return inTime.applyToEither(
+        queues.whenSlow(it.processId(), inTime).thenCombine(workIsDone, (_, _) -> false),
+        isTaken -> isTaken);
   }
 
   /**
@@ -174,23 +185,12 @@ public record Arrivals(
 
   private void requireTurn(Routed it, ProcessState<?> state, Set<String> later) {
     long time = timeOf(it);
-    List<String> deadlines =
-        state
-            .timedToCome()
-            .filter(timed -> !timed.isCommand() && timed.dueMillis() < time)
-            .map(Queued::id)
-            .toList();
-    boolean hasCommands = !later.containsAll(state.commandIds());
-    if (deadlines.isEmpty() && !hasCommands) {
-      return;
+    OutOfTurnException.unless(
+        state.timedToCome().noneMatch(timed -> !timed.isCommand() && timed.dueMillis() < time));
+
+    if (!later.containsAll(state.commandIds())) {
+      throw new OutOfTurnException(
+          /* mayBeBrief= */ !state.hasWaitingInput() || state.commands().size() <= MAX_BRIEF_QUEUE);
     }
-    Set<String> overtaken = failed.toOvertake(it.processId(), state, Long.MIN_VALUE);
-    OutOfTurnException.unless(overtaken.containsAll(deadlines));
-    if (state.hasWaitingInput()) {
-      throw new OutOfTurnException(/* mayBeBrief= */ state.commands().size() <= MAX_BRIEF_QUEUE);
-    } else if (hasCommands && overtaken.stream().noneMatch(id -> state.commands().contains(id))) {
-      throw new OutOfTurnException(/* mayBeBrief= */ true);
-    }
-    failed.warnOfOvertaking(it.processId());
   }
 }

@@ -20,13 +20,15 @@ public interface Definition<S, E> {
 
   String storedName();
 
-  FeedOffset from();
+  /** Empty unless the application has chosen where the manager begins. */
+  Optional<FeedOffset> from();
 
   Optional<Duration> retention();
 
   Optional<StateSnapshots<S>> snapshots();
 
-  boolean isStrict();
+  /** The declared classes of its own events, commands and deadlines. */
+  List<Class<?>> appendedTypes();
 
   boolean reactsToRefusals();
 

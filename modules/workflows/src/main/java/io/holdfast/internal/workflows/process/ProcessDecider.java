@@ -64,16 +64,46 @@ public final class ProcessDecider<S, E>
   /** Takes an event that has waited, and answers its envelope. */
   record Resume(String envelopeId, Take take) implements Call {}
 
+  /** What happens to the commands behind an untimed one, if no function receives its answer. */
+  public enum Later {
+    SEND,
+    /** The answer fails with an {@link UnreceivedException}. */
+    HOLD,
+    DROP
+  }
+
   /**
    * Ends the wait for a message.
    *
    * @param input empty if the process does not react
    */
   public record Answer(
-      String processId, String id, boolean isAccepted, Optional<Input> input, Instant time)
+      String processId,
+      String id,
+      boolean isAccepted,
+      Optional<Input> input,
+      Instant time,
+      Later later)
       implements Call {
+
     public static Answer dropping(String processId, String id) {
-      return new Answer(processId, id, /* isAccepted= */ false, Optional.empty(), Instant.EPOCH);
+      return new Answer(
+          processId, id, /* isAccepted= */ false, Optional.empty(), Instant.EPOCH, Later.SEND);
+    }
+
+    public Answer with(Later changed) {
+      return new Answer(processId, id, isAccepted, input, time, changed);
+    }
+  }
+
+  /** Fails a refusal that no function receives, although later commands may depend on it. */
+  public static final class UnreceivedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    public final boolean hasEnded;
+
+    UnreceivedException(boolean hasEnded) {
+      this.hasEnded = hasEnded;
     }
   }
 
@@ -203,13 +233,20 @@ public final class ProcessDecider<S, E>
     }
     List<Object> events = new ArrayList<>();
     events.add(new ProcessCommandAnswered(answer.id(), answer.isAccepted()));
-    if (state.phase() == Phase.ENDED || answer.input().isEmpty()) {
+    boolean hasEnded = state.phase() == Phase.ENDED;
+    if (hasEnded || answer.input().filter(definition.manager()::reactsTo).isEmpty()) {
+      List<String> behind =
+          answer.later() == Later.SEND ? List.of() : state.commandsBehind(answer.id());
+      if (answer.later() == Later.HOLD && !behind.isEmpty()) {
+        throw new UnreceivedException(hasEnded);
+      }
+      behind.forEach(id -> events.add(new ProcessCommandAnswered(id, /* accepted= */ false)));
       return events;
     }
     // A restore may lose an answer, and the next may differ. Their commands must have other ids.
     String id = answer.isAccepted() ? "accepted-" + answer.id() : answer.id();
     try {
-      Input input = answer.input().get();
+      Input input = answer.input().orElseThrow();
       add(
           definition.manager().react(answer.processId(), ownOf(state), input, answer.time()),
           id,

@@ -61,7 +61,7 @@ public record ProcessState<S>(
     ENDED
   }
 
-  static final WorkflowEvent END_WHEN_ANSWERED =
+  public static final WorkflowEvent END_WHEN_ANSWERED =
       new ProcessCommandAnswered("end-when-answered", /* accepted= */ true);
 
   public static <S> ProcessState<S> initial(S own, long firstVersion) {
@@ -134,6 +134,16 @@ public record ProcessState<S>(
 
   public List<String> commandIds() {
     return all(commands).map(Queued::id).toList();
+  }
+
+  /** The untimed commands that wait behind an open one, in their order. */
+  List<String> commandsBehind(String id) {
+    long declared = commands.apply(id).declared();
+    return all(commands)
+        .filter(it -> it.isCommand() && it.declared() > declared)
+        .sorted(Queued.ORDER)
+        .map(Queued::id)
+        .toList();
   }
 
   List<String> timedIds() {

@@ -103,7 +103,12 @@ public record StoredMessage(
 
   /** When the event that has caused it was recorded; empty if a deadline or an answer has. */
   public Optional<Long> inputMillis() {
-    return Memos.number(envelope, INPUT_TIME);
+    return inputMillisOf(envelope);
+  }
+
+  /** The same for any event of a process. */
+  public static Optional<Long> inputMillisOf(StreamDomainEvent<?> stored) {
+    return Memos.number(stored, INPUT_TIME);
   }
 
   /** Whether the step of an answer has declared it, and not that of an event or a deadline. */

@@ -110,7 +110,7 @@ public final class FormerMarks {
     this.oneAtATime = new Lanes(1, host.executor());
   }
 
-  private static String streamOf(String name) {
+  static String streamOf(String name) {
     return name + ".start|marks";
   }
 

@@ -51,6 +51,7 @@ public final class Positions implements PositionLog {
   private final Engine engine;
   private final TimingWheel wheel;
   private final Host host;
+  private final FirstStart firstStart;
   private final WarningSummary failures = new WarningSummary();
 
   /** By slice, the time of the last event that this node has handled. */
@@ -62,10 +63,16 @@ public final class Positions implements PositionLog {
   private volatile long workedNanos = System.nanoTime();
   private volatile long trimmedMillis;
 
-  public Positions(Engine engine, TimingWheel wheel, Host host) {
+  public Positions(Engine engine, TimingWheel wheel, Host host, FirstStart firstStart) {
+    this.firstStart = firstStart;
     this.engine = engine;
     this.wheel = wheel;
     this.host = host;
+  }
+
+  @Override
+  public CompletionStage<?> beforeFirstStart() {
+    return firstStart.check();
   }
 
   public void passed(List<FeedEvent> events) {

@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * event. A copy is a snapshot of the process, so no subscription gets it. Thread-safe.
  *
  * <p>The copy is encrypted for the event's subject. A second snapshot has the redacted form, as a
- * string, which the store does not encrypt.
+ * string, which the store does not encrypt. Without such a form it is empty, and only tells an
+ * erased copy from a lost one.
  *
  * <p>A store deletes a snapshot when one with a higher schema version is saved, so an empty marker
  * replaces the copy. The marker also has a higher version, and so hides a copy that arrives late.
@@ -95,19 +96,33 @@ public final class InputCopies {
 
   private CompletionStage<Void> saveWhole(StreamInfo process, StreamDomainEvent<?> event) {
     String name = PREFIX + Offer.idOf(event);
-    return put(
-        process, name, COPY_SCHEMA, process.firstVersion(), event.payload(), event.subject());
+    long version = process.firstVersion();
+    return put(process, name, COPY_SCHEMA, version, event.payload(), event.subject())
+        .thenCompose(_ ->
+            event.subject() == null || redactedForm(event).isPresent()
+                ? completedFuture(null)
+                : put(
+                    process,
+                    name + REDACTED,
+                    COPY_SCHEMA,
+                    version,
+                    new ProcessInputIgnored(),
+                    /* subject= */ null));
+  }
+
+  private Optional<SerializedPayload> redactedForm(StreamDomainEvent<?> event) {
+    if (event.subject() == null) {
+      return Optional.empty();
+    }
+    return event.isRedacted()
+        ? Optional.of(serializer().serialize(event.type(), event.payload()))
+        : store.subjects().redactedForm(event.type(), event.payload());
   }
 
   private CompletionStage<Void> saveRedacted(StreamInfo process, StreamDomainEvent<?> event) {
-    if (event.subject() == null) {
-      return completedFuture(null);
-    }
-    Optional<SerializedPayload> form =
-        event.isRedacted()
-            ? Optional.of(serializer().serialize(event.type(), event.payload()))
-            : store.subjects().redactedForm(event.type(), event.payload());
-    if (form.isEmpty()) {
+    Optional<SerializedPayload> form = redactedForm(event);
+
+  if (form.isEmpty()) {
       return completedFuture(null);
     }
     String bytes = form.get().bytes().decodeString(StandardCharsets.ISO_8859_1);
@@ -153,6 +168,14 @@ public final class InputCopies {
                                 ? completedFuture(
                                     whole.map(it -> new Copy(it.state(), it.subject() != null)))
                                 : readRedacted(process, name + REDACTED))));
+  }
+
+  /** For an event of which {@link #read} finds nothing: whether an erasure is the cause. */
+  CompletionStage<Boolean> isErased(String processId, InputNote note) {
+    return streamOf(processId)
+        .thenCompose(
+            process -> store.readSnapshot(process, PREFIX + note.inputId() + REDACTED, COPY_SCHEMA))
+        .thenApply(Optional::isPresent);
   }
 
   private CompletionStage<Optional<Copy>> readRedacted(StreamInfo process, String name) {

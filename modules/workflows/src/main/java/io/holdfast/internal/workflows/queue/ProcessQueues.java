@@ -4,6 +4,7 @@ package io.holdfast.internal.workflows.queue;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.workflows.common.BoundedMap;
+import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.common.Lanes;
 import io.holdfast.internal.workflows.process.ProcessState;
 import io.holdfast.internal.workflows.process.ProcessState.Queued;
@@ -11,7 +12,6 @@ import io.holdfast.internal.workflows.process.StoredMessage;
 import io.holdfast.internal.workflows.process.StoredMessages;
 import io.holdfast.internal.workflows.progress.FormerMarks;
 import io.holdfast.internal.workflows.sending.Outbox;
-import io.holdfast.internal.workflows.timers.Firings;
 import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
 import java.time.InstantSource;
 import java.util.List;
@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,17 +44,16 @@ public final class ProcessQueues {
   private final Map<String, List<CompletableFuture<Boolean>>> arrivals = new ConcurrentHashMap<>();
 
   public ProcessQueues(
-      FailedMessages failed,
       StoredMessages messages,
       Outbox outbox,
       FormerMarks start,
       InstantSource clock,
-      Executor executor) {
+      Host host) {
     this.parts =
         new QueueRun.Parts(
-            failed, messages, outbox, start, clock, BoundedMap.of(100_000), this::turnAwayArrivals);
+            new SlowSends(host), messages, outbox, start, clock, BoundedMap.of(100_000), this::turnAwayArrivals);
     this.outbox = outbox;
-    this.byProcess = new Lanes(1, executor);
+    this.byProcess = new Lanes(1, host.executor());
   }
 
   /**
@@ -105,6 +103,11 @@ public final class ProcessQueues {
     return byProcess.run(id, turn).applyToEither(turnedAway, isTaken -> isTaken);
   }
 
+  /** Completes when the messages of a process take long, unless another stage ends first. */
+  public CompletionStage<Void> whenSlow(String id, CompletionStage<?> until) {
+    return parts.sends().watch(id, until);
+  }
+
   /** Null if none is left, which removes the process from the map. */
   private static <T> @Nullable List<T> without(T item, List<T> all) {
     List<T> rest = all.stream().filter(it -> !it.equals(item)).toList();
@@ -130,12 +133,13 @@ public final class ProcessQueues {
                 .thenCompose(found -> {
                   if (found.isPresent()) {
                     return new QueueRun(parts, id, state, found, entry.dueMillis(), goesOn)
-                        .toItsEnd(entry.attemptMillis() - Firings.MIN_BACKOFF_MILLIS);
+                        .toItsEnd();
                   }
-                  parts.failed().warnIfDropped(entry, state);
                   boolean isEmpty =
                       state.commands().isEmpty() && state.timedToCome().findAny().isEmpty();
-                  return isEmpty ? completedFuture(true) : outbox.confirm(id);
+                  return new FormerOvertaking(entry)
+                      .warnIfDropped(parts.messages().streams(), state)
+                      .thenCompose(_ -> isEmpty ? completedFuture(true) : outbox.confirm(id));
                 }));
   }
 

@@ -2,10 +2,8 @@
 package io.holdfast.internal.workflows.queue;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.workflows.common.Loop;
-import io.holdfast.internal.workflows.common.StageFailures;
 import io.holdfast.internal.workflows.process.ProcessState;
 import io.holdfast.internal.workflows.process.ProcessState.Queued;
 import io.holdfast.internal.workflows.process.StoredMessage;
@@ -45,7 +43,7 @@ final class QueueRun {
    * @param beginsRound gets the process before each round of commands after which the turn goes on
    */
   record Parts(
-      FailedMessages failed,
+      SlowSends sends,
       StoredMessages messages,
       Outbox outbox,
       FormerMarks start,
@@ -63,17 +61,13 @@ final class QueueRun {
 
   private final Parts parts;
   private final Outbox outbox;
-  private final FailedMessages failed;
   private final String id;
   private final Optional<StoredMessage> goal;
   private final long horizonMillis;
   private final BooleanSupplier goesOn;
   private final long firstLength;
 
-  /**
-   * Timed messages and inputs that have had their turn. One that fails, or whose process is closed,
-   * stays open.
-   */
+  /** Timed messages and inputs that have had their turn. They stay open in a closed process. */
   private final Set<String> passed = new HashSet<>();
 
   private final InputQueue inputs = new InputQueue();
@@ -94,7 +88,6 @@ final class QueueRun {
       BooleanSupplier goesOn) {
     this.parts = parts;
     this.outbox = parts.outbox();
-    this.failed = parts.failed();
     this.id = id;
     this.state = state;
     this.goal = goal;
@@ -103,17 +96,14 @@ final class QueueRun {
     this.firstLength = state.length();
   }
 
-  /**
-   * @param failedAfterMillis an earlier message that has failed since then is not tried again
-   */
-  CompletionStage<Boolean> toItsEnd(long failedAfterMillis) {
-    return repeat(this::step, failedAfterMillis).thenApply(end -> isDone);
+  CompletionStage<Boolean> toItsEnd() {
+    return repeat(this::step).thenApply(end -> isDone);
   }
 
   /** A turn without a goal. Its last round leaves out the commands after a version. */
   CompletionStage<Boolean> sendUpTo(long version) {
     lastVersionToSend = version;
-    return toItsEnd(Long.MIN_VALUE);
+    return toItsEnd();
   }
 
   /**
@@ -122,25 +112,13 @@ final class QueueRun {
    */
   CompletionStage<Set<String>> upTo(long eventMillis) {
     Set<String> later = new HashSet<>();
-    return repeat(
-            () -> openCommands().thenCompose(open -> stepTo(eventMillis, open, later)),
-            Long.MIN_VALUE)
+    return repeat(() -> openCommands().thenCompose(open -> stepTo(eventMillis, open, later)))
         .thenApply(end -> later);
   }
 
-  private CompletionStage<Void> repeat(
-      Supplier<CompletionStage<Boolean>> step, long failedAfterMillis) {
-    Set<String> overtaken = failed.toOvertake(id, state, failedAfterMillis);
-    Stream<Queued> earlier =
-        state
-            .timedToCome()
-            .filter(it ->
-                goal.map(own -> Queued.ORDER.compare(it, state.timed().apply(own.id())) < 0)
-                    .orElse(true));
-    if (passed.addAll(earlier.map(Queued::id).filter(overtaken::contains).toList())) {
-      failed.warnOfOvertaking(id);
-    }
-    Supplier<CompletionStage<Boolean>> stepAndReload =
+  private CompletionStage<Void> repeat(Supplier<CompletionStage<Boolean>> step) {
+
+  Supplier<CompletionStage<Boolean>> stepAndReload =
         () ->
             step.get()
                 .thenCompose(
@@ -199,23 +177,20 @@ final class QueueRun {
             .filter(it -> it.command().envelope().version() <= lastVersionToSend)
             .toList();
     // The others must reach the feed, even if their writer has crashed.
-    return round.isEmpty() ? outbox.confirm(id) : outbox.send(round, goesOn);
+    return round.isEmpty() ? outbox.confirm(id) : send(round);
   }
 
   /** After it has tried a command, the next step finds its answer or its memo. */
   private CompletionStage<Boolean> stepTo(
       long eventMillis, List<Outbox.Open> open, Set<String> later) {
-    Optional<Outbox.Open> parked =
-        Stream.concat(open.stream(), inputs.stream()).filter(it -> it.memo() > 0).findFirst();
-    if (parked.isPresent()) {
-      failed.add(parked.get().command(), state, parts.clock().millis());
+    if (Stream.concat(open.stream(), inputs.stream()).anyMatch(it -> it.memo() > 0)) {
       return completedFuture(false);
     } else if (!inputs.isEmpty()) {
       return advance(readyAmong(open));
     }
     List<Outbox.Open> earlier = before(eventMillis, readyAmong(open));
     if (!earlier.isEmpty()) {
-      return outbox.send(earlier, goesOn).thenApply(areSent -> true);
+      return send(earlier).thenApply(areSent -> true);
     }
     open.stream()
         .filter(it -> !it.precedes(eventMillis))
@@ -234,7 +209,7 @@ final class QueueRun {
     }
     rounds++;
     parts.beginsRound().accept(id);
-    return outbox.send(round, goesOn);
+    return send(round);
   }
 
   /** Commands keep their order, so these are all up to the last one that precedes the event. */
@@ -343,27 +318,18 @@ final class QueueRun {
       refusedRounds = 0;
     }
     passed.add(next.id());
-    return deliverEarlier(next)
-        .exceptionallyCompose(failure -> {
-          if (!failed.mayBeOvertaken() || StageFailures.isOutage(failure)) {
-            return failedFuture(failure);
-          }
-          failed.warnOfOvertaking(id);
-          return completedFuture(true);
-        });
+    return deliverEarlier(next);
+  }
+
+  private CompletionStage<Boolean> send(List<Outbox.Open> round) {
+    return parts.sends().run(id, () -> outbox.send(round, goesOn));
   }
 
   private CompletionStage<Boolean> deliver(StoredMessage timed) {
-    return outbox
-        .deliverTimed(timed, goesOn)
-        .whenComplete((done, failure) -> {
-          if (failure != null && !StageFailures.isOutage(failure)) {
-            failed.add(timed, state, parts.clock().millis());
-          }
-        });
+    return parts.sends().run(id, () -> outbox.deliverTimed(timed, goesOn));
   }
 
-  /** If it fails, its own entry reports that, and retries it. */
+  /** If it fails, so does this turn: no message overtakes another. */
   private CompletionStage<Boolean> deliverEarlier(Queued message) {
     return outbox
         .limited(() -> parts.messages().withIds(id, List.of(message.id())))

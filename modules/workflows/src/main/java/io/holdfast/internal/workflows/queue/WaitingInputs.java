@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.ParkEventException;
@@ -58,7 +59,7 @@ public record WaitingInputs(
   /**
    * A waiting event, as it is found at its turn.
    *
-   * @param input empty if it is lost
+   * @param input empty if the application has asked that the process does not get it
    * @param isPersonal whether the text of a failure must not quote it
    */
   private record Found(StoredMessage waiting, Optional<Input.Event> input, boolean isPersonal) {}
@@ -165,7 +166,7 @@ public record WaitingInputs(
             found.isEmpty()
                 ? giveUp(
                     first,
-                    "it is erased without a redacted form, or deleted without a copy, or the manager no longer watches its entity type")
+                    "it is erased without a redacted form, or an upcaster drops it, or the process has ended")
                 : resumeAll(found, knownLength));
   }
 
@@ -211,18 +212,70 @@ public record WaitingInputs(
     if (found.isEmpty()) {
       return copies
           .read(waiting.processId(), note)
-          .thenApply(copy ->
-              new Found(
-                  waiting,
-                  copy.flatMap(it -> routing.inputOf(note.streamId(), it.payload())),
-                  copy.map(InputCopies.Copy::isPersonal).orElse(false)));
+          .thenCompose(copy ->
+              copy.isPresent()
+                  ? watched(
+                      waiting,
+                      routing.inputOf(note.streamId(), copy.get().payload()),
+                      copy.get().isPersonal())
+                  : withoutCopy(waiting, /* isVersionEmpty= */ parts.isEmpty()));
     } else if (parts.size() > note.parts()) {
       throw new ParkEventException(
           "an upcaster has split event %s of stream '%s' into %s parts while it waited as %s, so the process would miss some; replay it with a build that does not split it, or discard it"
               .formatted(note.version(), note.streamId(), parts.size(), note.parts()));
     }
-    return completedFuture(
-        new Found(waiting, routing.inputOf(found.get()), found.get().subject() != null));
+    return found.get().payload() instanceof ErasedPayload
+        ? completedFuture(nothing(waiting))
+        : watched(waiting, routing.inputOf(found.get()), found.get().subject() != null);
+  }
+
+  private static Found nothing(StoredMessage waiting) {
+    return new Found(waiting, Optional.empty(), /* isPersonal= */ false);
+  }
+
+  private CompletionStage<Found> watched(
+      StoredMessage waiting, Optional<Input.Event> input, boolean isPersonal) {
+    return input.isPresent()
+        ? completedFuture(new Found(waiting, input, isPersonal))
+        : park(
+            waiting,
+            "this build does not watch its entity type; replay it with one that does, or discard it");
+  }
+
+  /** If its stream still has the version, but a read returns nothing, an upcaster drops it. */
+  private CompletionStage<Found> withoutCopy(StoredMessage waiting, boolean isVersionEmpty) {
+    InputNote note = InputNote.of(waiting);
+    return routing
+        .processes()
+        .store()
+        .getStreamInfo(note.streamId())
+        .thenApply(stream ->
+            isVersionEmpty
+                && stream.firstVersion() <= note.version()
+                && note.version() <= stream.version()
+                && stream.metadata().maxAge().isEmpty())
+        .thenCombine(copies.isErased(waiting.processId(), note), Boolean::logicalOr)
+        .thenCompose(isAskedFor ->
+            isAskedFor
+                ? completedFuture(nothing(waiting))
+                : park(
+                    waiting,
+                    "it is deleted or lost, and has no copy, as after a restore; if it is still owed, append it again. Then discard this"));
+  }
+
+  /** A process that no longer runs would ignore the event anyway. */
+  private CompletionStage<Found> park(StoredMessage waiting, String reason) {
+    InputNote note = InputNote.of(waiting);
+    return processes
+        .load(waiting.processId())
+        .thenApply(state -> {
+          if (state.isRunning() && state.awaits(waiting.id())) {
+            throw new ParkEventException(
+                "event %s of stream '%s' has waited for this process, but %s"
+                    .formatted(note.version(), note.streamId(), reason));
+          }
+          return nothing(waiting);
+        });
   }
 
   private CompletionStage<Boolean> resumeAll(List<Found> events, long knownLength) {

@@ -16,6 +16,7 @@ import io.holdfast.internal.workflows.common.StageFailures;
 import io.holdfast.internal.workflows.process.Definition;
 import io.holdfast.internal.workflows.process.ProcessDecider.Answer;
 import io.holdfast.internal.workflows.process.ProcessDecider.AnsweredException;
+import io.holdfast.internal.workflows.process.ProcessDecider.Later;
 import io.holdfast.internal.workflows.process.ProcessState;
 import io.holdfast.internal.workflows.process.ProcessStreams;
 import io.holdfast.internal.workflows.process.StoredMessage;
@@ -88,12 +89,14 @@ public record CommandDelivery(
 
   /** The answer to a timed command is no input. */
   private Answer answerTo(StoredMessage command, Input input) {
+    boolean isRefused = input instanceof Input.Refusal;
     return new Answer(
         command.processId(),
         command.id(),
-        /* isAccepted= */ !(input instanceof Input.Refusal),
+        /* isAccepted= */ !isRefused,
         command.due().isEmpty() ? Optional.of(input) : Optional.empty(),
-        clock.instant());
+        clock.instant(),
+        isRefused && command.due().isEmpty() ? Later.HOLD : Later.SEND);
   }
 
   private CompletionStage<?> afterDecision(
@@ -152,11 +155,16 @@ public record CommandDelivery(
         refuse(command, new CommandRefusedException(reason), Set.of()));
   }
 
-  /** The function for refusals may be why the command was parked, so its failure does not count. */
+  /**
+   * Never parks again. The function for refusals may be why the command was parked, so its failure
+   * does not count. Unless a function receives the refusal, the later commands are dropped.
+   */
   CompletionStage<Boolean> refuseDiscarded(StoredMessage command) {
     var reason = new CommandRefusedException("an operator has discarded the command");
     return StageFailures.ignoringClosed(
-        StageFailures.<Boolean>caught(() -> refuse(command, reason, Set.of()))
+        StageFailures.<Boolean>caught(() ->
+                refusals.store(
+                    command, refusalOf(command, reason).with(Later.DROP), reason, Set.of()))
             .exceptionallyCompose(failure ->
                 StageFailures.isOutage(failure)
                     ? failedFuture(failure)
@@ -165,8 +173,11 @@ public record CommandDelivery(
 
   private CompletionStage<Boolean> refuse(
       StoredMessage command, CommandRefusedException reason, Set<String> subjects) {
+    return refusals.store(command, refusalOf(command, reason), reason, subjects);
+  }
+
+  private Answer refusalOf(StoredMessage command, CommandRefusedException reason) {
     Object payload = command.isGone() ? refusals.lost(command) : command.event().payload();
-    Input refusal = new Input.Refusal<>(command.target().orElseThrow(), payload, reason);
-    return refusals.store(command, answerTo(command, refusal), reason, subjects);
+    return answerTo(command, new Input.Refusal<>(command.target().orElseThrow(), payload, reason));
   }
 }

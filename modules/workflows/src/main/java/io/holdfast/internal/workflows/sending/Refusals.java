@@ -3,10 +3,12 @@ package io.holdfast.internal.workflows.sending;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
+import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.decider.CommandRefusedException;
@@ -19,6 +21,8 @@ import io.holdfast.internal.workflows.common.WarningSummary;
 import io.holdfast.internal.workflows.process.Definition;
 import io.holdfast.internal.workflows.process.LostCommand;
 import io.holdfast.internal.workflows.process.ProcessDecider.Answer;
+import io.holdfast.internal.workflows.process.ProcessDecider.Later;
+import io.holdfast.internal.workflows.process.ProcessDecider.UnreceivedException;
 import io.holdfast.internal.workflows.process.ProcessState;
 import io.holdfast.internal.workflows.process.ProcessStreams;
 import io.holdfast.internal.workflows.process.StoredMessage;
@@ -94,7 +98,8 @@ public final class Refusals {
         "A discarded command of '{}' is not compensated, because onRefused has failed: {}",
         command.envelope().streamId(),
         StageFailures.storableText(failure, store));
-    return store(command, Answer.dropping(command.processId(), command.id()), reason, Set.of());
+    Answer answer = Answer.dropping(command.processId(), command.id()).with(Later.DROP);
+    return store(command, answer, reason, Set.of());
   }
 
   /**
@@ -106,27 +111,67 @@ public final class Refusals {
       StoredMessage command, Answer answer, CommandRefusedException reason, Set<String> subjects) {
     return processes
         .answer(answer, command.metadata().with(EXCEPTION, reason.getClass().getName()))
+        .exceptionallyCompose(failure ->
+            failedFuture(
+                StageFailures.unwrap(failure) instanceof UnreceivedException unreceived
+                    ? parking(command, reason, unreceived.hasEnded)
+                    : failure))
         .thenCompose(stored -> {
           if (stored.isEmpty()) {
             return completedFuture(true);
           }
           count.incrementAndGet();
-          answer.input().ifPresent(input -> warnIfLost(command, input, stored.get()));
+          long dropped = stored.get().events().stream().filter(Refusals::isRefusal).count() - 1;
+          if (dropped > 0) {
+            LOG.warn(
+                "An operator has discarded a command of '{}', and with it the {} behind it, because no function receives its refusal",
+                command.envelope().streamId(),
+                dropped);
+          } else {
+            answer.input().ifPresent(input -> warnIfLost(command, input, stored.get()));
+          }
           return saveMessage(command, subjects, String.valueOf(reason.getMessage()))
               .thenApply(done -> true);
         });
   }
 
+  private static boolean isRefusal(StreamDomainEvent<?> event) {
+    return event.payload() instanceof ProcessCommandAnswered answer && !answer.accepted();
+  }
+
+  private String nobodyReceives(StoredMessage command) {
+    String process = command.envelope().streamId();
+    return command.isGone()
+        ? "A command of '%s' is erased or dropped, and nobody receives the refusal".formatted(process)
+        : "Stream '%s' has refused a %s of '%s', and nobody receives the refusal"
+            .formatted(targets.streamOf(command), command.event().type(), process);
+  }
+
+  /** The refusal is not stored, so a replay asks the target again. */
+  private RejectedException parking(
+      StoredMessage command, CommandRefusedException reason, boolean hasEnded) {
+    String remedy;
+    if (command.parts().isEmpty()) {
+      remedy = "No function can receive a command that an upcaster drops";
+    } else if (hasEnded) {
+      remedy =
+          "This process has ended: in future, use endWhenAnswered() in place of end(), with onRefused."
+              + " A replay sends the command again";
+    } else {
+      remedy = "Add onRefused for it, and replay it";
+    }
+    return new RejectedException(
+        command.envelope().streamId(),
+        ("%s, so its later commands wait. %s. To give it up with these commands, drop it; to send"
+                + " them, drop it with --never-mind. The refusal: %s")
+            .formatted(nobodyReceives(command), remedy, StageFailures.storableText(reason, store)));
+  }
+
   private void warnIfLost(
       StoredMessage command, Input refusal, Decided<? extends ProcessState<?>, Object> step) {
-    String process = command.envelope().streamId();
-    String text =
-        command.isGone()
-            ? "A command of '%s' is erased or dropped, and nobody receives the refusal: "
-                .formatted(process)
-            : "Stream '%s' has refused a %s of '%s', and nobody receives the refusal: "
-                .formatted(targets.streamOf(command), command.event().type(), process);
-    if (!definition.manager().reactsTo(refusal)) {
+    String text = nobodyReceives(command) + ": ";
+
+  if (!definition.manager().reactsTo(refusal)) {
       withoutFunction.warn(text + "the manager has no onRefused for it", null);
     } else if (step.state().phase() == ProcessState.Phase.ENDED && step.events().size() == 1) {
       afterTheEnd.warn(

@@ -30,7 +30,7 @@ public final class Firings {
 
   public static final long OVERDUE_MILLIS = 1_000;
 
-  public static final long MIN_BACKOFF_MILLIS = 1_000;
+  private static final long MIN_BACKOFF_MILLIS = 1_000;
   private static final long MAX_BACKOFF_MILLIS = 300_000;
   private static final int MAX_DOUBLINGS = 20;
 
