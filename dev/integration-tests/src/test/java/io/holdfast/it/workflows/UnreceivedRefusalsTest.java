@@ -82,6 +82,16 @@ class UnreceivedRefusalsTest extends WorkflowsFixture {
     assertThat(Doors.visitors(store, name + "payer")).containsExactly("debit");
   }
 
+  @Test
+  void aSecondAttemptThatEndsItsProcessIsParkedToo() {
+    Workflows workflows =
+        run(
+            onRing((step, _) -> step.send(name + "payer", new Visit("first debit")))
+                .onRefused(Visit.class, (step, _) -> transfer(step).end()));
+
+    assertThat(parkedAfterRing(workflows).error()).contains("endWhenAnswered()");
+  }
+
   @ParameterizedTest
   @EnumSource
   void aDiscardParksNothingAndSaysWhetherTheCreditIsSent(DiscardMeaning meaning) {

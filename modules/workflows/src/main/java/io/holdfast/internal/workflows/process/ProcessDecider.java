@@ -102,7 +102,11 @@ public final class ProcessDecider<S, E>
 
     public final boolean hasEnded;
 
-    UnreceivedException(boolean hasEnded) {
+    /** The ids of the later commands. */
+    public final transient List<String> behind;
+
+    UnreceivedException(boolean hasEnded, List<String> behind) {
+      this.behind = behind;
       this.hasEnded = hasEnded;
     }
   }
@@ -238,7 +242,7 @@ public final class ProcessDecider<S, E>
       List<String> behind =
           answer.later() == Later.SEND ? List.of() : state.commandsBehind(answer.id());
       if (answer.later() == Later.HOLD && !behind.isEmpty()) {
-        throw new UnreceivedException(hasEnded);
+        throw new UnreceivedException(hasEnded, behind);
       }
       behind.forEach(id -> events.add(new ProcessCommandAnswered(id, /* accepted= */ false)));
       return events;

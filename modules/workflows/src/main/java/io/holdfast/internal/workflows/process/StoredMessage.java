@@ -112,7 +112,7 @@ public record StoredMessage(
   }
 
   /** Whether the step of an answer has declared it, and not that of an event or a deadline. */
-  boolean followsAnswer() {
+  public boolean followsAnswer() {
     return inputMillis().isEmpty()
         && envelope.tags().stream().noneMatch(tag -> tag.startsWith(ProcessStreams.STEP_TAG));
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
@@ -109,13 +110,19 @@ public final class Refusals {
    */
   CompletionStage<Boolean> store(
       StoredMessage command, Answer answer, CommandRefusedException reason, Set<String> subjects) {
+    EventMetadata metadata = command.metadata().with(EXCEPTION, reason.getClass().getName());
     return processes
-        .answer(answer, command.metadata().with(EXCEPTION, reason.getClass().getName()))
-        .exceptionallyCompose(failure ->
-            failedFuture(
-                StageFailures.unwrap(failure) instanceof UnreceivedException unreceived
-                    ? parking(command, reason, unreceived.hasEnded)
-                    : failure))
+        .answer(answer, metadata)
+        .exceptionallyCompose(failure -> {
+          if (!(StageFailures.unwrap(failure) instanceof UnreceivedException unreceived)) {
+            return failedFuture(failure);
+          }
+          return isAbandonedRetry(command, unreceived)
+              .thenCompose(isAbandoned ->
+                  isAbandoned
+                      ? processes.answer(answer.with(Later.SEND), metadata)
+                      : failedFuture(parking(command, reason, unreceived.hasEnded)));
+        })
         .thenCompose(stored -> {
           if (stored.isEmpty()) {
             return completedFuture(true);
@@ -133,6 +140,21 @@ public final class Refusals {
           return saveMessage(command, subjects, String.valueOf(reason.getMessage()))
               .thenApply(done -> true);
         });
+  }
+
+  /**
+   * Whether an event or a deadline has ended a loop of retries. It has seen only refusals, so its
+   * commands do not depend on the last attempt.
+   */
+  private CompletionStage<Boolean> isAbandonedRetry(
+      StoredMessage command, UnreceivedException refusal) {
+    boolean followsRefusal = Memos.string(command.envelope(), EXCEPTION).isPresent();
+    return refusal.hasEnded && followsRefusal
+        ? processes
+            .messages
+            .withIds(command.processId(), refusal.behind)
+            .thenApply(later -> later.stream().noneMatch(StoredMessage::followsAnswer))
+        : completedFuture(false);
   }
 
   private static boolean isRefusal(StreamDomainEvent<?> event) {
