@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.decider.CommandResult;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestCluster;
@@ -62,6 +63,7 @@ class SeveralNodesTest {
 
   private static final ProcessManager<Void, Void> BELL =
       ProcessManager.named("Bell")
+          .from(FeedOffset.beginning())
           .sends(Visit.class)
           .on(
               "House",

@@ -305,13 +305,14 @@ abstract class WorkflowsContract extends OutageContract {
           if (arguments.get(0) instanceof StreamSnapshot) {
             snapshots.add(real.get());
             return snapshots.get(snapshots.size() - 1);
-          } else if (arguments.size() == 2 && arguments.get(1) instanceof ReadStreamOptions range) {
-            if (!arguments.get(0).toString().contains(".deadlines|")) {
+          } else if (arguments.size() > 1 && arguments.get(1) instanceof ReadStreamOptions range) {
+            if (arguments.get(0).toString().contains(".deadlines|")) {
+              slots.add(arguments.get(0).toString());
+              lowestRead.accumulateAndGet(range.fromVersion(), Math::min);
+            } else if (range.toVersion() == range.fromVersion() + 1) { // One message of a process.
               firing.incrementAndGet();
               return gate.thenCompose(open -> real.get());
             }
-            slots.add(arguments.get(0).toString());
-            lowestRead.accumulateAndGet(range.fromVersion(), Math::min);
           }
           return real.get();
         });
