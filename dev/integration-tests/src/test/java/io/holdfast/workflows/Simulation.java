@@ -560,9 +560,9 @@ final class Simulation {
 
   /**
    * Whatever the faults, a ping follows a chain that began or last went on a minute before it, not
-   * counting the time inside calls, which may just be slow. A ping of the chain's first millisecond precedes its
-   * end, if it has begun to wait before the first link is declared. But the deadline always follows
-   * the chain, and takes the later pings with it.
+   * counting the time inside calls, which may just be slow. A ping of the chain's first millisecond
+   * precedes its end, if it has begun to wait before the first link is declared. But the deadline
+   * always follows the chain, and takes the later pings with it.
    */
   private void checkChain(String trip) {
     List<Object> steps =

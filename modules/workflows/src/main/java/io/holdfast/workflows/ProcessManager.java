@@ -190,10 +190,7 @@ public final class ProcessManager<S, E> {
   public ProcessManager<S, E> storedAs(String firstName) {
     return withOptions(
         new Options<>(
-            options.from(),
-            checked(firstName),
-            options.snapshots(),
-            options.retention()));
+            options.from(), checked(firstName), options.snapshots(), options.retention()));
   }
 
   /**
@@ -204,10 +201,7 @@ public final class ProcessManager<S, E> {
     requireNonNull(snapshots, "snapshots");
     return withOptions(
         new Options<>(
-            options.from(),
-            options.storedName(),
-            Optional.of(snapshots),
-            options.retention()));
+            options.from(), options.storedName(), Optional.of(snapshots), options.retention()));
   }
 
   /**
@@ -225,10 +219,7 @@ public final class ProcessManager<S, E> {
     }
     return withOptions(
         new Options<>(
-            options.from(),
-            options.storedName(),
-            options.snapshots(),
-            Optional.of(delay)));
+            options.from(), options.storedName(), options.snapshots(), Optional.of(delay)));
   }
 
   private ProcessManager<S, E> withOptions(Options<S> changed) {

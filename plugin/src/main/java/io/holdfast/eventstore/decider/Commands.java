@@ -85,12 +85,14 @@ public final class Commands {
    * transaction fails with a {@link io.holdfast.eventstore.ConcurrencyException}.
    */
   public Commands withId(String commandId) {
-    return new Commands(commands, streams, busyStream, requireNonNull(commandId, "commandId"), metadata);
+    return new Commands(
+        commands, streams, busyStream, requireNonNull(commandId, "commandId"), metadata);
   }
 
   /** This transaction with metadata for all its events. */
   public Commands withMetadata(EventMetadata metadata) {
-    return new Commands(commands, streams, busyStream, commandId, requireNonNull(metadata, "metadata"));
+    return new Commands(
+        commands, streams, busyStream, commandId, requireNonNull(metadata, "metadata"));
   }
 
   /**

@@ -106,7 +106,8 @@ class MixedReleasesTest {
     /** The release has this order only as an option. */
     private static ProcessManager<?, ?> inStrictOrder(ProcessManager<?, ?> manager) {
       try {
-        return (ProcessManager<?, ?>) ProcessManager.class.getMethod("inStrictOrder").invoke(manager);
+        return (ProcessManager<?, ?>)
+            ProcessManager.class.getMethod("inStrictOrder").invoke(manager);
       } catch (NoSuchMethodException always) {
         return manager;
       } catch (ReflectiveOperationException e) {
@@ -369,7 +370,8 @@ class MixedReleasesTest {
       get(Doors.on(store, command -> {}).handle("poor", new Doors.Lock(true)));
       assertThat(old.ask("start")).isEqualTo("start");
 
-      CompletableFuture<Void> load = CompletableFuture.runAsync(() -> transferUntil(isOver), thread);
+      CompletableFuture<Void> load =
+          CompletableFuture.runAsync(() -> transferUntil(isOver), thread);
       Workflows last;
       try {
         rollOutAndBack(old);

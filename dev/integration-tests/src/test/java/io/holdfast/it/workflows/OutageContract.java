@@ -299,7 +299,9 @@ abstract class OutageContract extends QueueContract {
   void aCancellationWaitsForAFailingBill() {
     AtomicBoolean isFixed = new AtomicBoolean();
     Workflows workflows =
-        run(failingBill(isFixed).on(name + "x", Knocked.class, Knocked::house, (it, _) -> it.end()));
+        run(
+            failingBill(isFixed)
+                .on(name + "x", Knocked.class, Knocked::house, (it, _) -> it.end()));
     ring("1", "signed");
     visitorsAfter(workflows, TIMEOUT.plusMinutes(1));
     pay("1");

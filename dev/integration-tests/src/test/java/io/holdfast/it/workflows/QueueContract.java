@@ -272,8 +272,8 @@ abstract class QueueContract extends AnswersContract {
     Workflows workflows =
         run(
             onRing((step, rang) ->
-                    step.sendAfter(TIMEOUT, name, new Visit("lend"))
-                        .sendAfter(TIMEOUT.plus(TIMEOUT), name, new Visit("collect"))));
+                step.sendAfter(TIMEOUT, name, new Visit("lend"))
+                    .sendAfter(TIMEOUT.plus(TIMEOUT), name, new Visit("collect"))));
     ring("1", "a");
 
     assertThat(visitorsAfter(workflows, Duration.ofHours(1))).isEmpty();

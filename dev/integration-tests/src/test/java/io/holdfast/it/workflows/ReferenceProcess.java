@@ -44,9 +44,7 @@ final class ReferenceProcess {
   }
 
   void runUntil(ProcessManager<Integer, Stepped> build, Instant now) {
-    while (!isParked
-        && !queue.isEmpty()
-        && !queue.get(0).due().orElse(now).isAfter(now)) {
+    while (!isParked && !queue.isEmpty() && !queue.get(0).due().orElse(now).isAfter(now)) {
       Message next = queue.remove(0);
       if (!(next.payload() instanceof Visit visit)) {
         take(build, new Input.Deadline(next.payload()), next.due().orElseThrow());

@@ -237,8 +237,7 @@ class WaitingEventsTest extends WorkflowsFixture {
         command -> {
           throw new IllegalArgumentException("a bug");
         };
-    Workflows workflows =
-        run(onRing((step, it) -> step.send("hall", new Visit(it.who()))));
+    Workflows workflows = run(onRing((step, it) -> step.send("hall", new Visit(it.who()))));
     ring("1", "first");
     idle(workflows);
     ring("1", "second");

@@ -50,7 +50,7 @@ record OverdueDeadlines(Reads reads, Instant now) {
       }
     }
 
-  long count() {
+    long count() {
       return isCommandById.size();
     }
   }

@@ -36,7 +36,8 @@ final class ParkedDropCommand extends ParkedChangeCommand {
       return effect;
     }
     return neverMind
-        ? "will not run onRefused for a dropped command, will send the commands behind it, and " + effect
+        ? "will not run onRefused for a dropped command, will send the commands behind it, and "
+            + effect
         : "will run onRefused for each dropped command, or else drop the commands behind it (--never-mind prevents both), and "
             + effect;
   }

@@ -47,7 +47,8 @@ public final class Requirements {
         store.serializer().map(it -> it.payloadClasses().values()).orElse(List.of());
     for (Class<?> type : declared.stream().flatMap(Requirements::casesOf).toList()) {
       if (!known.isEmpty()
-          && known.stream().noneMatch(it -> type.isAssignableFrom(it) || it.isAssignableFrom(type))) {
+          && known.stream()
+              .noneMatch(it -> type.isAssignableFrom(it) || it.isAssignableFrom(type))) {
         throw new IllegalArgumentException(
             "process manager '%s' may store a %s, which the store's serializer does not know; register this class with it"
                 .formatted(manager, type.getName()));

@@ -39,10 +39,7 @@ import java.util.stream.Collectors;
  * {@link WaitingInputs}. It does the same if the messages before it take more than a moment.
  */
 public record Arrivals(
-    ProcessStreams processes,
-    ProcessQueues queues,
-    WaitingInputs waiting,
-    InstantSource clock) {
+    ProcessStreams processes, ProcessQueues queues, WaitingInputs waiting, InstantSource clock) {
   /** The subscription does not stop to read a longer queue of waiting events. */
   private static final int MAX_BRIEF_QUEUE = 250;
 
@@ -153,12 +150,13 @@ public record Arrivals(
     CompletableFuture<?> workIsDone = batch.workIsDone();
     CompletionStage<Boolean> inTime =
         queues
-        .takeAt(
-            it.processId(),
-            timeOf(it),
-            () -> !timeIsUp.isDone() && !batch.isBlocked(it.processId()),
-            later -> takeInTurn(it, seen, later).exceptionallyCompose(Arrivals::falseIfOutOfTurn))
-        .applyToEither(timeIsUp.thenApply(over -> false), isTaken -> isTaken);
+            .takeAt(
+                it.processId(),
+                timeOf(it),
+                () -> !timeIsUp.isDone() && !batch.isBlocked(it.processId()),
+                later ->
+                    takeInTurn(it, seen, later).exceptionallyCompose(Arrivals::falseIfOutOfTurn))
+            .applyToEither(timeIsUp.thenApply(over -> false), isTaken -> isTaken);
     return inTime.applyToEither(
         queues.whenSlow(it.processId(), inTime).thenCombine(workIsDone, (_, _) -> false),
         isTaken -> isTaken);

@@ -41,7 +41,8 @@ final class FormerOvertaking {
   /** Call this for an entry that has nothing to deliver. A deleted process cannot be checked. */
   CompletionStage<Void> warnIfDropped(TypedStreams<Object> processes, ProcessState<?> state) {
     boolean isDeleted = state.firstVersion() > entry.version();
-    boolean isDropped = state.droppedDeadlines().anyMatch(it -> it.dueMillis() == entry.dueMillis());
+    boolean isDropped =
+        state.droppedDeadlines().anyMatch(it -> it.dueMillis() == entry.dueMillis());
     if (entry.failures() == 0 || !(isDeleted || isDropped)) {
       return completedFuture(null);
     }

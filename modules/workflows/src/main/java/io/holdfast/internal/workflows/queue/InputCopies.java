@@ -122,7 +122,7 @@ public final class InputCopies {
   private CompletionStage<Void> saveRedacted(StreamInfo process, StreamDomainEvent<?> event) {
     Optional<SerializedPayload> form = redactedForm(event);
 
-  if (form.isEmpty()) {
+    if (form.isEmpty()) {
       return completedFuture(null);
     }
     String bytes = form.get().bytes().decodeString(StandardCharsets.ISO_8859_1);

@@ -44,14 +44,16 @@ public final class ProcessQueues {
   private final Map<String, List<CompletableFuture<Boolean>>> arrivals = new ConcurrentHashMap<>();
 
   public ProcessQueues(
-      StoredMessages messages,
-      Outbox outbox,
-      FormerMarks start,
-      InstantSource clock,
-      Host host) {
+      StoredMessages messages, Outbox outbox, FormerMarks start, InstantSource clock, Host host) {
     this.parts =
         new QueueRun.Parts(
-            new SlowSends(host), messages, outbox, start, clock, BoundedMap.of(100_000), this::turnAwayArrivals);
+            new SlowSends(host),
+            messages,
+            outbox,
+            start,
+            clock,
+            BoundedMap.of(100_000),
+            this::turnAwayArrivals);
     this.outbox = outbox;
     this.byProcess = new Lanes(1, host.executor());
   }

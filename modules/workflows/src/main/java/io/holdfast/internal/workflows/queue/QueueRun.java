@@ -118,7 +118,7 @@ final class QueueRun {
 
   private CompletionStage<Void> repeat(Supplier<CompletionStage<Boolean>> step) {
 
-  Supplier<CompletionStage<Boolean>> stepAndReload =
+    Supplier<CompletionStage<Boolean>> stepAndReload =
         () ->
             step.get()
                 .thenCompose(

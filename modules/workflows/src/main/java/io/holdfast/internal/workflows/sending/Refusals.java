@@ -164,7 +164,8 @@ public final class Refusals {
   private String nobodyReceives(StoredMessage command) {
     String process = command.envelope().streamId();
     return command.isGone()
-        ? "A command of '%s' is erased or dropped, and nobody receives the refusal".formatted(process)
+        ? "A command of '%s' is erased or dropped, and nobody receives the refusal"
+            .formatted(process)
         : "Stream '%s' has refused a %s of '%s', and nobody receives the refusal"
             .formatted(targets.streamOf(command), command.event().type(), process);
   }
@@ -193,7 +194,7 @@ public final class Refusals {
       StoredMessage command, Input refusal, Decided<? extends ProcessState<?>, Object> step) {
     String text = nobodyReceives(command) + ": ";
 
-  if (!definition.manager().reactsTo(refusal)) {
+    if (!definition.manager().reactsTo(refusal)) {
       withoutFunction.warn(text + "the manager has no onRefused for it", null);
     } else if (step.state().phase() == ProcessState.Phase.ENDED && step.events().size() == 1) {
       afterTheEnd.warn(
