@@ -139,7 +139,6 @@ final class KeptCheckouts implements KeptPart {
   private ProcessManager<Void, Void> manager() {
     return ProcessManager.named(NAME)
         .from(FeedOffset.now())
-        .inStrictOrder()
         .deleteAfter(Duration.ofDays(10))
         .sends(Task.class)
         .on(
@@ -231,6 +230,12 @@ final class KeptCheckouts implements KeptPart {
       faults.clear();
       assertThat(get(shop.subscription.replayParked()).failed()).isZero();
       shop.passTo(4);
+      if (scene.commit().equals(FIRST_RELEASE)) { // Its erased copy looks like a lost one.
+        ParkedEvent lost = get(shop.subscription.parked()).getFirst();
+        assertThat(lost.streamId()).endsWith("|waiting-erased");
+        get(shop.subscription.discardParked(lost));
+        shop.passTo(4);
+      }
       assertResults(shop);
       get(shop.subscription.reset(FeedOffset.beginning()));
       shop.passTo(5);
