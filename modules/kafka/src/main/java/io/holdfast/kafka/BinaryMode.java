@@ -53,7 +53,7 @@ final class BinaryMode {
   static final String CONTENT_TYPE = "datacontenttype";
   private static final String DATA = "data";
   private static final Set<String> NOT_COPIED_TO_HEADERS =
-      Set.of("specversion", DATA, CloudEventWriter.DATA_BASE64);
+      Set.of("specversion", DATA, CloudEventWriter.DATA_BASE64, CloudEventWriter.CONVERTED);
   private static final Pattern JSON_TYPE = Pattern.compile("(?i)[^;]+[/+]json\\s*(;.*)?");
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final CloudEventWriter WRITER = new CloudEventWriter(MAPPER);

@@ -101,6 +101,7 @@ class KafkaPublisherTest extends PublisherFixture {
           .forEach(member -> exported.put(member.getKey(), member.getValue().asText()));
       exported.put("time", OffsetDateTime.parse(line.get("time").asText()).toString());
       exported.remove("data_base64");
+      exported.remove(CloudEventWriter.CONVERTED);
       if (exported.remove("data") != null) {
         exported.putIfAbsent("datacontenttype", "application/json");
       }
