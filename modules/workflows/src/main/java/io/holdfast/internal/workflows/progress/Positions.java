@@ -189,9 +189,9 @@ public final class Positions implements PositionLog {
         .latest(restart.slices(), isInFeed)
         .thenCompose(latest -> {
           if (latest.isEmpty()) {
-            return prepareWholeReplay(restart, marks)
-                .thenCompose(done -> restart.isFromStart() ? completedFuture(false) : hasPast())
-                .thenCompose(hasPast -> beginAt(restart, marks, /* wakes= */ hasPast));
+            return restart.isFromStart()
+                ? prepareWholeReplay(restart, marks).thenApply(done -> Optional.empty())
+                : hasPast().thenCompose(hasPast -> beginAt(restart, marks, /* wakes= */ hasPast));
           }
           Map<SliceRange, FeedOffset> parts = new HashMap<>();
           latest.forEach((slices, saved) -> parts.put(slices, requireNonNull(offsets.get(saved))));
@@ -319,7 +319,7 @@ public final class Positions implements PositionLog {
   }
 
   private CompletionStage<?> startAddedFunctions(Restart restart, FormerMarks.Marks marks) {
-    if (marks.builds().isEmpty() || !restart.isFromStart()) {
+    if (marks.builds().isEmpty()) {
       return completedFuture(true);
     }
     LongSummaryStatistics steps = new LongSummaryStatistics();
