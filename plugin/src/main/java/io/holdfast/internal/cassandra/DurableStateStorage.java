@@ -95,7 +95,8 @@ public final class DurableStateStorage {
     return connection.change(() ->
         new DurableStateWrite(
                 row,
-                writeId -> connection.guarded(all -> all.durableStates().write(row, previous, writeId)),
+                writeId ->
+                    connection.guarded(all -> all.durableStates().write(row, previous, writeId)),
                 connection::isClosed,
                 Clocks.system(),
                 timeout)

@@ -45,8 +45,7 @@ record CopyReport(
             "Subscription '%s' stores its own offsets, which the copy refuses. Rebuild it there.%n",
             Printable.of(name)));
     if (!problems.isEmpty()) {
-      out.printf(
-          Locale.ROOT, "Not copied, or not as a whole: %,d%n", problems.size());
+      out.printf(Locale.ROOT, "Not copied, or not as a whole: %,d%n", problems.size());
     }
   }
 }

@@ -146,7 +146,8 @@ final class KeyspaceCopy {
             "Durable states",
             source,
             source.keyspace()::scanStateIds,
-            id -> retryOrReport("durable state " + id, () -> states.add(stateCopy.run(id) ? 1 : 0))));
+            id ->
+                retryOrReport("durable state " + id, () -> states.add(stateCopy.run(id) ? 1 : 0))));
   }
 
   /**

@@ -31,8 +31,8 @@ import org.apache.pekko.stream.javadsl.Sink;
  * has another order, so no offset of it means the same as the original's. Methods block.
  *
  * <ol>
- *   <li>Before any stream is copied, {@link #hold} stores each subscription as paused. So none
- *       runs on the result of an interrupted copy.
+ *   <li>Before any stream is copied, {@link #hold} stores each subscription as paused. So none runs
+ *       on the result of an interrupted copy.
  *   <li>After the streams, {@link #place} moves each to the end of the copy's feed, and parks its
  *       {@link Backlog}. An instance handles a parked event by itself unless it has failed.
  * </ol>
@@ -77,7 +77,8 @@ final class SubscriptionCopy {
     Map<String, Subscription> all = Answers.get(originals.findAll());
     all.forEach((name, row) -> {
       Optional<Retirement> retirement = Retirement.in(row.build());
-      if (storesOffsets(row.withBuild(retirement.isPresent() ? retirement.get().build() : row.build()))) {
+      if (storesOffsets(
+          row.withBuild(retirement.isPresent() ? retirement.get().build() : row.build()))) {
         leftOut.add(name);
       } else if (retirement.filter(it -> it.stage() == Retirement.Stage.DELETING).isEmpty()) {
         held.add(name);
@@ -196,9 +197,8 @@ final class SubscriptionCopy {
                 .feed()
                 .readAll(FeedFilter.all(), FeedOffset.beginning())
                 .runWith(Sink.headOption(), target.system()))
-        .<FeedOffset>map(
-            first ->
-                FeedPosition.of(first.offset()).afterPart(event.streamId(), event.part().getAsInt()))
+        .<FeedOffset>map(first ->
+            FeedPosition.of(first.offset()).afterPart(event.streamId(), event.part().getAsInt()))
         .orElse(end);
   }
 

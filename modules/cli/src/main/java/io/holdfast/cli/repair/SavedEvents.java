@@ -46,7 +46,8 @@ public final class SavedEvents {
       Path file = Files.createTempFile(Files.createDirectories(folder), prefix, ".jsonl");
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
           Writer out = Channels.newWriter(channel, StandardCharsets.UTF_8)) {
-        events.accept(row -> write(EventLines.forImport(lines.write(row), row, /* beginsAnew= */ false), out));
+        events.accept(row ->
+            write(EventLines.forImport(lines.write(row), row, /* beginsAnew= */ false), out));
         out.flush();
         channel.force(/* metaData= */ true);
       }

@@ -82,8 +82,10 @@ record ReturnReport(
       out.println(
           "  Check the last transactions before the loss: one may be in only some of its streams.");
     }
-    subscriptions.tasks().forEach(
-        (name, task) -> out.println(Printable.of("  Subscription '%s': %s".formatted(name, task))));
+    subscriptions
+        .tasks()
+        .forEach((name, task) ->
+            out.println(Printable.of("  Subscription '%s': %s".formatted(name, task))));
     overdueDeadlines.forEach((manager, count) ->
         out.println(
             Printable.of(

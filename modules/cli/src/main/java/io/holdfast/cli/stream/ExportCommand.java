@@ -111,7 +111,8 @@ final class ExportCommand extends OneStreamCommand {
       }
       // After a refusal, the export stays, because it may be the rescue of what is left.
       int exitCode =
-          exitCodeAfter(node.refusalAmong(id -> isIdFile ? listed.contains(id) : id.startsWith(id())));
+          exitCodeAfter(
+              node.refusalAmong(id -> isIdFile ? listed.contains(id) : id.startsWith(id())));
       String keyspace = node.reads().keyspace().keyspace();
       if (!unknown.isEmpty()) {
         return absent(

@@ -78,8 +78,7 @@ final class ExportFolder implements AutoCloseable {
   /** Writes an event. Those of one stream must follow each other, in the order of versions. */
   void add(EventRow row, StreamReply.Info stream) {
     try {
-      byte[] line =
-          Json.MAPPER.writeValueAsBytes(lines.export(row, stream));
+      byte[] line = Json.MAPPER.writeValueAsBytes(lines.export(row, stream));
       (row.content() instanceof ActorEvent ? actorsFile() : fileFor(row)).write(line);
     } catch (IOException e) {
       throw unwritable(e);

@@ -21,8 +21,8 @@ import picocli.CommandLine.Mixin;
 
 /**
  * Checks a keyspace, and warns if a setting of Cassandra, such as {@code commitlog_sync}, can lose
- * events. The exit code is {@link ExitCode#NEGATIVE} after damage, after a restore that has left
- * a table out, or if nodes would refuse to start with that setting.
+ * events. The exit code is {@link ExitCode#NEGATIVE} after damage, after a restore that has left a
+ * table out, or if nodes would refuse to start with that setting.
  */
 @Command(
     name = "verify",

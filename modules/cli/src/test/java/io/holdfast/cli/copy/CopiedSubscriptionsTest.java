@@ -144,8 +144,7 @@ class CopiedSubscriptionsTest {
   }
 
   private DurableSubscription startSplitting(Application node, int failingPart) throws Exception {
-    Upcaster twice =
-        one -> Collections.nCopies(2, new JsonEvent("Counted", 2, one.payload()));
+    Upcaster twice = one -> Collections.nCopies(2, new JsonEvent("Counted", 2, one.payload()));
     EventStore store =
         EventStore.builder(node.system())
             .serializer(

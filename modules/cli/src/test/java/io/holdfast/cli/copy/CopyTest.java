@@ -219,7 +219,8 @@ class CopyTest {
       assertThat(rows(target, select)).isEqualTo(rows(source, select));
       StreamInfo process = get(copy.store().getStreamInfo("Process"));
       assertThat(get(copy.store().readSnapshot(process, "input-7", 1)))
-          .hasValueSatisfying(found -> assertThat((Object) found.state()).isEqualTo(new Total(700)));
+          .hasValueSatisfying(
+              found -> assertThat((Object) found.state()).isEqualTo(new Total(700)));
     }
   }
 

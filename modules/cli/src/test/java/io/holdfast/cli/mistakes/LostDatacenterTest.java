@@ -32,7 +32,8 @@ class LostDatacenterTest {
     try (Application node = start()) {
       node.append("a", 1);
     }
-    scene.execute("UPDATE KS.settings SET value = 'west' WHERE name = 'local-datacenter' IF EXISTS");
+    scene.execute(
+        "UPDATE KS.settings SET value = 'west' WHERE name = 'local-datacenter' IF EXISTS");
     scene.run(0, "switch-datacenter --lost -y");
 
     Scene.assertRefused(start(), "holdfast return-to-service");

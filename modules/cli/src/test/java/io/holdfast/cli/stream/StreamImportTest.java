@@ -176,7 +176,9 @@ class StreamImportTest {
     assertThat(readAsTheSample(written)).isInstanceOf(LogEntry.Broken.class);
 
     ObjectNode corrected = (ObjectNode) Json.MAPPER.readTree(written);
-    corrected.put("datacontenttype", "application/json; schema=2").remove(CloudEventWriter.CONVERTED);
+    corrected
+        .put("datacontenttype", "application/json; schema=2")
+        .remove(CloudEventWriter.CONVERTED);
     importing(0, corrected.toString());
     importing(0, renamed(exportFromTheFeed(billing, "Bill|3"), "Bill|3", "exported"));
     for (String id : List.of("written", "exported")) {
@@ -216,7 +218,13 @@ class StreamImportTest {
     importing(0, renamed(export, id, id + "tool"));
     importAsTheSample(renamed(export, id, id + "sample"));
     importAsTheSample(
-        renamed(new CloudEventWriter(Json.MAPPER).write(served).without(CloudEventWriter.CONVERTED).toString(), id, id + "http"));
+        renamed(
+            new CloudEventWriter(Json.MAPPER)
+                .write(served)
+                .without(CloudEventWriter.CONVERTED)
+                .toString(),
+            id,
+            id + "http"));
 
     for (String way : List.of("", "tool", "sample", "http")) {
       assertThat((Object) get(billing.readStream(id + way)).events().get(0).payload())

@@ -42,7 +42,8 @@ public final class RenamedFields {
   public record Fields(Class<?> type, Map<String, List<String>> read, Set<String> written) {
     private List<String> absentIn(JsonNode stored) {
       return read.entrySet().stream()
-          .filter(one -> !stored.has(one.getKey()) && one.getValue().stream().noneMatch(stored::has))
+          .filter(
+              one -> !stored.has(one.getKey()) && one.getValue().stream().noneMatch(stored::has))
           .map(Map.Entry::getKey)
           .toList();
     }
@@ -162,7 +163,8 @@ public final class RenamedFields {
       String name = field.getKey();
       if (!field.getValue().isNull() && !again.has(name)) {
         for (Fields fields : ignoredBy.getOrDefault(name, List.of())) {
-          found.accept(new Holder(new Unknown(fields.type(), name), fields.absentIn(stored), again));
+          found.accept(
+              new Holder(new Unknown(fields.type(), name), fields.absentIn(stored), again));
         }
       }
       collect(field.getValue(), again.path(name), found);

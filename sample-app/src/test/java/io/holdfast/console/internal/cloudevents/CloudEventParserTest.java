@@ -317,7 +317,9 @@ class CloudEventParserTest {
         assertThat(sdk.deserialize(Json.MAPPER.writeValueAsBytes(writer.write(stored))).getId())
             .isEqualTo("e1");
       }
-      assertThat(RandomCloudEvents.attributes(writer.write(stored).without(CloudEventWriter.CONVERTED)))
+      assertThat(
+              RandomCloudEvents.attributes(
+                  writer.write(stored).without(CloudEventWriter.CONVERTED)))
           .as("seed %d", seed)
           .isEqualTo(RandomCloudEvents.attributes(written));
     }

@@ -217,7 +217,10 @@ class CloudEventImportTest {
                 event("a", "1"),
                 "'data':[-0.0],'time':'2024-03-01T10:00:00.500Z','userid':7,'datacontenttype':'application/json'"),
             with(event("a", "2"), "'data_base64':'AQID'"),
-            new CloudEventWriter(ApiJson.MAPPER).write(own).without(CloudEventWriter.CONVERTED).toString());
+            new CloudEventWriter(ApiJson.MAPPER)
+                .write(own)
+                .without(CloudEventWriter.CONVERTED)
+                .toString());
 
     assertCounts(result, 0, 3, 0, 0);
   }

@@ -93,7 +93,8 @@ final class TransferRoutes extends Responder {
                 Answers.orProblem(
                     PayloadTypes.toExport(store, id)
                         .map(event ->
-                            Answers.line(writer.write(event).without(CloudEventWriter.CONVERTED)))));
+                            Answers.line(
+                                writer.write(event).without(CloudEventWriter.CONVERTED)))));
     return Answers.found(system, lines);
   }
 
