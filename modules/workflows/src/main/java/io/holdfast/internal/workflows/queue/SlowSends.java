@@ -72,6 +72,7 @@ final class SlowSends {
     return watcher;
   }
 
+  @SuppressWarnings("UndefinedEquals") // A watcher equals only itself.
   private synchronized void remove(String id, CompletableFuture<Void> watcher) {
     watchers.computeIfPresent(id, (_, all) -> all.remove(watcher) && all.isEmpty() ? null : all);
   }
