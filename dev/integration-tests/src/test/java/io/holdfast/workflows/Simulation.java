@@ -48,6 +48,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -142,7 +143,10 @@ final class Simulation {
   private final Thread thread = Thread.currentThread();
   private final TestClock clock = TestClock.at(Instant.parse("2030-01-01T00:00:00Z"));
 
-  private final List<StreamDomainEvent<?>> feed = new ArrayList<>();
+
+  /** A call for which the subscription no longer waits may end its backoff in another thread. */
+  private final List<StreamDomainEvent<?>> feed = new CopyOnWriteArrayList<>();
+
   private final List<Node> nodes = new ArrayList<>();
   private final List<Runnable> firing = new ArrayList<>();
   private final Set<String> failedTrips = new HashSet<>();
@@ -345,6 +349,9 @@ final class Simulation {
     @Nullable DeadlineRunner runner;
     @Nullable Dispatch dispatch;
 
+    /** The firings of the present runner that have failed since its last turn began. */
+    List<DeadlineQueued> failed = new ArrayList<>();
+
     Node(boolean runsDeadlines) {
       this.runsDeadlines = runsDeadlines;
     }
@@ -375,6 +382,7 @@ final class Simulation {
         Watermark watermark =
             new Watermark(subscription, new Routing(TRIP.definition(), store), () -> {});
         runner = new DeadlineRunner(wheel, watermark, this, () -> {});
+        failed = new ArrayList<>();
       }
       if (random.nextInt(4) == 0) {
         runner.recheck();
@@ -385,7 +393,22 @@ final class Simulation {
           runner.grown(feed.get(position).streamId(), feed.get(position).version());
         }
       }
-      return runner.turn() || position < feed.size();
+      List<DeadlineQueued> owed = List.copyOf(failed);
+      failed.clear();
+      boolean worked = runner.turn();
+      owed.stream()
+          .filter(entry -> !isRetried(entry))
+          .forEach(entry -> violations.add("is not retried: " + entry));
+      return worked || position < feed.size();
+    }
+
+    boolean isRetried(DeadlineQueued entry) {
+      return feed.stream()
+          .anyMatch(event ->
+              event.payload() instanceof DeadlineQueued retry
+                  && retry.processId().equals(entry.processId())
+                  && retry.version() == entry.version()
+                  && retry.failures() > entry.failures());
     }
 
     @Override
@@ -411,6 +434,7 @@ final class Simulation {
         violations.add("has overtaken an event: " + deadline);
       }
       CompletableFuture<Boolean> result = new CompletableFuture<>();
+      List<DeadlineQueued> ofThisRunner = failed;
       firing.add(() -> {
         try {
           Dispatch node = dispatch(connect(24), time);
@@ -419,6 +443,7 @@ final class Simulation {
         } catch (UnavailableException | UnknownOutcomeException | ConcurrencyException failure) {
           failedTrips.add(trip.replace("Trip.process|", ""));
           result.completeExceptionally(failure);
+          ofThisRunner.add(deadline);
         }
       });
       return result;

@@ -230,12 +230,6 @@ final class KeptCheckouts implements KeptPart {
       faults.clear();
       assertThat(get(shop.subscription.replayParked()).failed()).isZero();
       shop.passTo(4);
-      if (scene.commit().equals(FIRST_RELEASE)) { // Its erased copy looks like a lost one.
-        ParkedEvent lost = get(shop.subscription.parked()).getFirst();
-        assertThat(lost.streamId()).endsWith("|waiting-erased");
-        get(shop.subscription.discardParked(lost));
-        shop.passTo(4);
-      }
       assertResults(shop);
       get(shop.subscription.reset(FeedOffset.beginning()));
       shop.passTo(5);
