@@ -16,5 +16,6 @@ record UpgradeStep(String inChangelog, String text, String replacement) {
           new UpgradeStep(
               "holdfast.spring.safe-defaults", "holdfast.spring.safe-defaults=true\n", ""),
           new UpgradeStep("readWholeStream", "readWholeStream(", "readStream("),
-          new UpgradeStep("sparingUnhandled()", "        .sparingUnhandled()\n", ""));
+          new UpgradeStep("sparingUnhandled()", "        .sparingUnhandled()\n", ""),
+          new UpgradeStep("inStrictOrder()", ".inStrictOrder()", ""));
 }
