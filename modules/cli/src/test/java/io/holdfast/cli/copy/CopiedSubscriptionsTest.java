@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.cli.Application;
+import io.holdfast.cli.Diary;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.eventstore.AppendEventInput;
@@ -122,6 +123,23 @@ class CopiedSubscriptionsTest {
       mails.clear();
       get(startMailing(node, "").reset(FeedOffset.beginning()));
       await().until(() -> mails.size() == 7);
+    }
+  }
+
+  @Test
+  void aSubscriptionIsNotOwedTheEventsOfActors() throws Exception {
+    start(target).close();
+    try (Application node = start(source)) {
+      get(startMailing(node, "").stop());
+      Diary.ask(Diary.open(node.system().classicSystem(), "diary"), new Diary.Write(1));
+      node.append("a", 1);
+    }
+    copy(ExitCode.FINE);
+
+    assertThat(target.run("parked", "list", "mail").out()).doesNotContain("diary");
+    try (Application node = start(target)) {
+      DurableSubscription mailing = startMailing(node, "");
+      await().until(() -> mails.equals(List.of("a 1")) && get(mailing.parked()).isEmpty());
     }
   }
 
