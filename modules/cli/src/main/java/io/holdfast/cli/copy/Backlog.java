@@ -8,7 +8,7 @@ import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.InstanceSlices;
-import io.holdfast.internal.subscription.builds.Build;
+import io.holdfast.internal.subscription.operations.Interest;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
@@ -37,9 +37,13 @@ record Backlog(LocalNode node, String name, Subscription row) {
   /** All as parked events; empty if too many follow the offsets. Blocks. */
   Optional<List<ParkedEvent>> read() {
     Set<Event> ahead = new LinkedHashSet<>();
+    Interest interest = Interest.of(row);
     for (int instance = 0; instance < row.instances(); instance++) {
-      for (FeedFilter filter : filters()) {
-        ahead.addAll(after(instance, filter));
+      SliceRange slices = InstanceSlices.slicesOf(instance, row.instances());
+      FeedOffset offset =
+          row.offsetOf(instance, Answers.get(node.subscriptions().progress(name, instance)));
+      for (FeedFilter filter : interest.filtersIn(slices)) {
+        ahead.addAll(after(InstanceSlices.within(offset, slices), filter, interest));
         if (ahead.size() > MAX_EVENTS) {
           return Optional.empty();
         }
@@ -63,28 +67,11 @@ record Backlog(LocalNode node, String name, Subscription row) {
     return Optional.of(all);
   }
 
-  /** They may select too much: a replay applies the application's own filter. */
-  private List<FeedFilter> filters() {
-    List<FeedFilter> filters = new ArrayList<>();
-    Build.Stored.in(row)
-        .ifPresent(stored -> {
-          filters.add(stored.build().ofStoredEvents());
-          stored.lineage().awaited().forEach(build -> filters.add(build.ofStoredEvents()));
-        });
-    return filters.isEmpty() ? List.of(FeedFilter.all()) : filters;
-  }
-
-  private List<Event> after(int instance, FeedFilter filter) {
-    SliceRange slices = InstanceSlices.slicesOf(instance, row.instances());
-    if (filter.sliceRange().max() < slices.min() || slices.max() < filter.sliceRange().min()) {
-      return List.of();
-    }
-    FeedOffset offset =
-        row.offsetOf(instance, Answers.get(node.subscriptions().progress(name, instance)));
+  private List<Event> after(FeedOffset offset, FeedFilter filter, Interest interest) {
     return Answers.get(
         node.feed()
-            .readAll(
-                filter.slices(slices.min(), slices.max()), InstanceSlices.within(offset, slices))
+            .readAll(filter, offset)
+            .filter(interest::mayGet)
             .map(item -> new Event(item.streamId(), item.event().version()))
             .take(MAX_EVENTS + 1L)
             .runWith(Sink.seq(), node.system()),

@@ -71,7 +71,7 @@ public record Build(
    * @param hasSkips whether an operator has asked for a skip. An earlier release forgets that
    * @param keepsNoPersonalData whether the handler needs no callback for erasures. An earlier
    *     release forgets that, too
-   * @param readsActors whether it gets only the events of persistent actors; false if unknown
+   * @param readsActors whether it gets only the events of persistent actors; null if unknown
    */
   public record Stored(
       Build build,
@@ -85,7 +85,7 @@ public record Build(
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) int request,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasSkips,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keepsNoPersonalData,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean readsActors) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean readsActors) {
 
     /** The same build after an operator's change. */
     public Stored with(UUID newToken, BuildHistory newLineage, int newRequest, boolean isSkip) {

@@ -148,7 +148,7 @@ record HostingRule(
   private boolean needsRenewal(Stored row, boolean isHeartbeatDue) {
     boolean saysJoining = row.phase() == Build.Phase.JOINING && row.node().equals(members.self());
     boolean isOutdated =
-        saysJoining || row.phase() == Build.Phase.STOPPED || row.storesOffsets() == null;
+        saysJoining || row.phase() == Build.Phase.STOPPED || row.readsActors() == null;
     boolean disagrees = row.keepsNoPersonalData() != keepsNoPersonalData;
     return members.isUp() ? isOutdated || (disagrees && isHeartbeatDue) : isHeartbeatDue;
   }

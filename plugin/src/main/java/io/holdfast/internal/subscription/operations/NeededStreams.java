@@ -10,17 +10,14 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
-import io.holdfast.internal.query.ActorBytes;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.query.StreamReader.FeedItem;
-import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;
 import io.holdfast.internal.subscriptionstore.CassandraSubscriptions;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.Retirement;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -85,17 +81,11 @@ public final class NeededStreams {
     if (retirement.filter(Retirement::needsNoEvents).isPresent()) {
       return completedFuture(null);
     }
-    Optional<Build.Stored> build =
-        Build.Stored.in(retirement.isPresent() ? row.withBuild(retirement.get().build()) : row);
-    List<FeedFilter> filters = filtersOf(build);
-    // An offset moves only with delivered events, so those of an event store may lie after it.
-    Predicate<FeedItem> gets =
-        build.filter(Build.Stored::readsActors).isPresent()
-            ? item -> ActorBytes.read(item.event().event().data().payload()).isPresent()
-            : item -> true;
+    Interest interest =
+        Interest.of(retirement.isPresent() ? row.withBuild(retirement.get().build()) : row);
     return Stages.oneByOne(
             IntStream.range(0, row.instances()).boxed().toList(),
-            instance -> addUnhandled(name, row, instance, filters, gets))
+            instance -> addUnhandled(name, row, instance, interest))
         .thenCompose(done -> new ParkedRows(store, name, row).withRetried())
         .thenAccept(parked -> parked.forEach(event -> add(event.streamId(), name)))
         .exceptionally(failure -> {
@@ -103,55 +93,33 @@ public final class NeededStreams {
               "Subscription '{}' may need any stream of its filter, because its pending events cannot be read: {}",
               name,
               Stages.unwrap(failure).toString());
-          filters.forEach(filter -> selectedBy(filter).forEach(id -> add(id, name)));
+          interest.filters().forEach(filter -> selectedBy(filter).forEach(id -> add(id, name)));
           return null;
         });
   }
 
-  /** A build that was rolled back gets its events when it returns. */
-  private static List<FeedFilter> filtersOf(Optional<Build.Stored> found) {
-    List<FeedFilter> filters = new ArrayList<>();
-    found.ifPresent(stored -> {
-      filters.add(stored.build().ofStoredEvents());
-      stored.lineage().awaited().forEach(build -> filters.add(build.ofStoredEvents()));
-    });
-    return filters.isEmpty() ? List.of(FeedFilter.all()) : List.copyOf(filters);
-  }
-
   private CompletionStage<Void> addUnhandled(
-      String name,
-      Subscription row,
-      int instance,
-      List<FeedFilter> filters,
-      Predicate<FeedItem> gets) {
+      String name, Subscription row, int instance, Interest interest) {
     SliceRange slices = InstanceSlices.slicesOf(instance, row.instances());
-    List<FeedFilter> ofInstance =
-        filters.stream()
-            .filter(filter -> overlap(filter.sliceRange(), slices))
-            .map(filter -> filter.slices(slices.min(), slices.max()))
-            .toList();
+    List<FeedFilter> ofInstance = interest.filtersIn(slices);
     return store
         .progress(name, instance)
         .thenApply(reported -> InstanceSlices.within(row.offsetOf(instance, reported), slices))
         .thenComposeAsync(
             offset ->
-                Stages.oneByOne(ofInstance, filter -> addFollowing(name, filter, gets, offset)),
+                Stages.oneByOne(ofInstance, filter -> addFollowing(name, filter, interest, offset)),
             SharedThreads.workers());
   }
 
-  private static boolean overlap(SliceRange one, SliceRange other) {
-    return one.min() <= other.max() && other.min() <= one.max();
-  }
-
   private CompletionStage<Void> addFollowing(
-      String name, FeedFilter filter, Predicate<FeedItem> gets, FeedOffset offset) {
+      String name, FeedFilter filter, Interest interest, FeedOffset offset) {
     Set<String> open = selectedBy(filter);
     if (open.isEmpty()) {
       return completedFuture(null);
     }
     return reader
         .readAll(filter, offset)
-        .filter(gets::test)
+        .filter(interest::mayGet)
         .map(FeedItem::streamId)
         .filter(open::remove)
         .take(open.size())
