@@ -143,7 +143,6 @@ final class Simulation {
   private final Thread thread = Thread.currentThread();
   private final TestClock clock = TestClock.at(Instant.parse("2030-01-01T00:00:00Z"));
 
-
   /** A call for which the subscription no longer waits may end its backoff in another thread. */
   private final List<StreamDomainEvent<?>> feed = new CopyOnWriteArrayList<>();
 

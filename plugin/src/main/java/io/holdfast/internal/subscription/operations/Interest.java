@@ -33,7 +33,8 @@ public record Interest(Optional<Build.Stored> build) {
   /** The filters of one instance. */
   public List<FeedFilter> filtersIn(SliceRange slices) {
     return filters().stream()
-        .filter(it -> it.sliceRange().min() <= slices.max() && slices.min() <= it.sliceRange().max())
+        .filter(
+            it -> it.sliceRange().min() <= slices.max() && slices.min() <= it.sliceRange().max())
         .map(filter -> filter.slices(slices.min(), slices.max()))
         .toList();
   }
