@@ -60,7 +60,7 @@ final class AccountHistory {
     return fork;
   }
 
-  void run(int round, ActorSystem system, Plugin plugin) throws Exception {
+  void run(int round, ActorSystem system, Plugin plugin, Runnable beforeCleanup) throws Exception {
     SplittableRandom random = new SplittableRandom(seed * 100 + round);
     ActorRef actor = recover(system);
     for (int step = 0; step < STEPS; step++) {
@@ -74,6 +74,7 @@ final class AccountHistory {
         case 7 -> ask(actor, new Account.DeleteSnapshots(sequenceNr));
         default -> {
           stop(actor);
+          beforeCleanup.run();
           Patience.get(cleanUp(random.nextInt(7), sequenceNr, plugin));
           actor = recover(system);
         }

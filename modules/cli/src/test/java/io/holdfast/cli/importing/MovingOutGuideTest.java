@@ -435,6 +435,7 @@ class MovingOutGuideTest {
               cassandra { keyspace = "%1$s", partition-size = 1000, connect.timeout = 60 s }
               journal = ${adapted} { max-batch-size = 1000 }
               snapshot-store = ${patient}
+              feed.keep-deleted-events = forever # the default, which Application changes
             }
             jdbc-journal = ${adapted}
             jdbc-snapshot-store = ${patient}

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
@@ -217,7 +218,7 @@ class PeerHistoriesTest {
 
   /**
    * A projection that starts halfway is behind the deletions of some accounts, and follows the
-   * others.
+   * others. Holdfast's {@link Cleanup} takes events out of the feed, so it waits for the projection.
    */
   private static void round(
       int round,
@@ -227,18 +228,30 @@ class PeerHistoriesTest {
       Handled handled,
       Runnable halfway)
       throws Exception {
+    AtomicBoolean isStarted = new AtomicBoolean();
+    Runnable start =
+        () -> {
+          if (!isStarted.getAndSet(true)) {
+            halfway.run();
+          }
+        };
+    Runnable catchUp =
+        () -> {
+          start.run();
+          await()
+              .untilAsserted(() ->
+                  histories.forEach(history ->
+                      assertThat(history.tagged)
+                          .as("%s in round %s of %s", history.id, round, plugin)
+                          .isSubsetOf(handled.of(history.id))));
+        };
     for (int i = 0; i < histories.size(); i++) {
-      histories.get(i).run(round, system, plugin);
+      histories.get(i).run(round, system, plugin, plugin instanceof Holdfast ? catchUp : () -> {});
       if (i == histories.size() / 2) {
-        halfway.run();
+        start.run();
       }
     }
-    await()
-        .untilAsserted(() ->
-            histories.forEach(history ->
-                assertThat(history.tagged)
-                    .as("%s in round %s of %s", history.id, round, plugin)
-                    .isSubsetOf(handled.of(history.id))));
+    catchUp.run();
     for (AccountHistory history : histories) {
       history.endRound(round, plugin);
     }
