@@ -4,12 +4,14 @@ package io.holdfast.it.workflows;
 import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.LoggedWarnings;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.workflows.Doors.Visit;
 import io.holdfast.serialization.EventSerializer;
@@ -70,7 +72,7 @@ class NewManagerTest {
   private static void assertRefused(EventStore store, ProcessManager<?, ?> manager) {
     Workflows workflows = builder(store, manager).start();
     assertThat(failure(workflows.subscription(manager.name()).started(), RejectedException.class))
-        .hasMessageContainingAll(manager.name(), "Order|1", "storedAs", "FeedOffset.now()");
+        .hasMessageContainingAll(manager.name(), "Order|1", "storedAs", "FeedOffset.since(");
     get(workflows.stop());
   }
 
@@ -98,6 +100,20 @@ class NewManagerTest {
 
       assertThat(refundsAfter(store, refunds("Chosen").from(FeedOffset.beginning())))
           .containsExactly("Old", "Chosen");
+    }
+  }
+
+  @Test
+  void aNodeThatJoinsANewServiceWaitsForTheFirstNodesManager() {
+    try (TestCluster cluster = deploy();
+        LoggedWarnings log = new LoggedWarnings()) {
+      get(cluster.store(0).streams("Order", Returned.class).append("1", new Returned()));
+      Workflows later = builder(cluster.addNode().store(), refunds("Both")).start();
+      var started = later.subscription("Both").started().toCompletableFuture();
+      await().until(() -> started.isDone() || !log.containing("Both.process").isEmpty());
+
+      assertThat(refundsAfter(cluster.store(0), refunds("Both"))).containsExactly("Both");
+      get(started);
     }
   }
 

@@ -92,6 +92,38 @@ class UnreceivedRefusalsTest extends WorkflowsFixture {
     assertThat(parkedAfterRing(workflows).error()).contains("endWhenAnswered()");
   }
 
+  /** The knock arrives while the reservation is open, so its release waits behind the debit. */
+  private Workflows cancelledDuring(ProcessManager.Reaction<Void, Void, Visit> afterReservation) {
+    ProcessManager<Void, Void> manager =
+        onRing((step, _) -> step.send(name, new Visit("reserve")))
+            .onAccepted(
+                Visit.class,
+                (step, visit) ->
+                    visit.visitor().equals("reserve") ? afterReservation.react(step, visit) : step)
+            .on(name, Knocked.class, (step, _) -> step.send(name, new Visit("release")).end());
+    get(store.streams(name, Signal.class).append("1", new Rang("a"), new Knocked("a")));
+    return run(manager);
+  }
+
+  @Test
+  void theCommandOfALaterEventDoesNotDependOnAChain() {
+    Workflows workflows = cancelledDuring((step, _) -> step.send(name + "payer", new Visit("pay")));
+
+    assertThat(visitorsAfter(workflows, Duration.ZERO)).containsExactly("reserve", "release");
+    assertThat(get(workflows.subscription(name).parked())).isEmpty();
+  }
+
+  @Test
+  void aDiscardKeepsTheCommandOfALaterEvent() {
+    Workflows workflows = cancelledDuring((step, _) -> transfer(step));
+    assertThat(visitorsAfter(workflows, Duration.ZERO)).containsExactly("reserve");
+
+    DurableSubscription subscription = workflows.subscription(name);
+    get(subscription.discardParked(get(subscription.parked()).getFirst()));
+
+    assertThat(visitorsAfter(workflows, Duration.ZERO)).containsExactly("reserve", "release");
+  }
+
   @ParameterizedTest
   @EnumSource
   void aDiscardParksNothingAndSaysWhetherTheCreditIsSent(DiscardMeaning meaning) {

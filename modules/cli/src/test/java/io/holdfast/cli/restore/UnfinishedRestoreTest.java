@@ -13,6 +13,7 @@ import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.file.Path;
 import org.apache.pekko.actor.ActorRef;
+import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -138,12 +139,14 @@ class UnfinishedRestoreTest {
 
   @Test
   void failsIfASubscriptionIsNotReset() throws Exception {
-    execute(
-        "INSERT INTO KS.subscriptions (name, instances, generation, begins_at, paused) VALUES ('Billing.process', 1, now(), '%s', false)"
-            .formatted(FeedOffset.beginning()));
+    String insert =
+        "INSERT INTO KS.subscriptions (name, instances, generation, begins_at, paused) VALUES ('%s', 1, now(), '%s', false)";
+    execute(insert.formatted("Billing.process", FeedOffset.since(Instant.EPOCH.plusSeconds(1))));
+    execute(insert.formatted("Idle.process", FeedOffset.beginning()));
 
     assertThat(steps.run(ExitCode.NEGATIVE, steps.returnToService()).out())
-        .contains("It was not reset");
+        .contains("Billing.process: It was not reset")
+        .doesNotContain("Idle.process: It was not reset");
   }
 
   @Test
