@@ -14,6 +14,9 @@ import java.util.concurrent.TimeoutException;
 
 /** Waits for asynchronous answers. */
 public final class Answers {
+  /** For a read of any length, in which each request has its own timeout. */
+  public static final Duration NO_TIMEOUT = Duration.ofDays(365);
+
   /** Longer than any request to Cassandra takes, with its retries. */
   static final Duration PATIENCE = Duration.ofMinutes(2);
 

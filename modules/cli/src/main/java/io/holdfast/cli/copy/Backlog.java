@@ -12,7 +12,6 @@ import io.holdfast.internal.subscription.operations.Interest;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -28,9 +27,6 @@ import org.apache.pekko.stream.javadsl.Sink;
 record Backlog(LocalNode node, String name, Subscription row) {
   /** The most events after the offsets. A copy parks them, and replays them one by one. */
   static final int MAX_EVENTS = 10_000;
-
-  /** Each request has its own timeout. */
-  private static final Duration LONGEST_READ = Duration.ofDays(365);
 
   private record Event(String streamId, long version) {}
 
@@ -75,6 +71,6 @@ record Backlog(LocalNode node, String name, Subscription row) {
             .map(item -> new Event(item.streamId(), item.event().version()))
             .take(MAX_EVENTS + 1L)
             .runWith(Sink.seq(), node.system()),
-        LONGEST_READ);
+        Answers.NO_TIMEOUT);
   }
 }

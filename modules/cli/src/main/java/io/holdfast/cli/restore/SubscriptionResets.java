@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.restore;
 
+import io.holdfast.cli.common.Answers;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.builds.Build;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.pekko.stream.javadsl.Sink;
 
 /**
  * Gives all subscriptions a place in the feed again, after the store has got a new id. No node may
@@ -52,7 +55,7 @@ record SubscriptionResets(Reads reads) {
       for (String name : names) {
         SubscriptionStore store = node.subscriptions();
         Subscription before = reads.get(keyspace -> store.find(name)).orElseThrow();
-        Optional<String> obstacle = obstacle(name, before);
+        Optional<String> obstacle = obstacle(node, name, before);
         obstacle.ifPresent(_ -> remaining.notReset().add(name));
         obstacle
             .or(() -> reset(store, name, before, beginning))
@@ -69,14 +72,14 @@ record SubscriptionResets(Reads reads) {
                 > LogRow.FIRST_POSITION);
   }
 
-  private Optional<String> obstacle(String name, Subscription before) {
+  private Optional<String> obstacle(LocalNode node, String name, Subscription before) {
     Optional<Retirement> retirement = Retirement.in(before.build());
     if (retirement.isPresent()) {
       return Optional.of(
           "It was not reset, since %s. Then reset it.".formatted(retirement.get().explanation()));
     }
     Optional<String> manager = ManagerStreams.ofSubscription(name);
-    if (manager.isPresent() && !hasDecisions(manager.get())) {
+    if (manager.isPresent() && !hasDecisions(manager.get()) && !isUnused(node, name, before)) {
       return Optional.of(
           "It was not reset, since the store has no record of what its manager has decided. Reset it to the time up to"
               + " which the manager had worked, or at which it should begin: holdfast subscriptions reset %s --to TIME --force"
@@ -110,6 +113,17 @@ record SubscriptionResets(Reads reads) {
 
   private boolean hasDecisions(String manager) {
     return !reads.owners(ManagerStreams.decisionsOf(manager)).isEmpty();
+  }
+
+  /** A manager that begins with the first event, and has no process, has nothing to repeat. */
+  private static boolean isUnused(LocalNode node, String name, Subscription row) {
+    return row.beginning().equals(FeedOffset.beginning())
+        && Answers.get(
+                node.feed()
+                    .readAll(FeedFilter.all().entityType(name), FeedOffset.streamsFirst())
+                    .runWith(Sink.headOption(), node.system()),
+                Answers.NO_TIMEOUT)
+            .isEmpty();
   }
 
   /** Such a row would hold back the new event that gets its version. */

@@ -43,9 +43,6 @@ final class ExpiryPlan {
   private static final int READS_IN_FLIGHT = 8;
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
-  /** Each request has its own timeout. */
-  private static final Duration LONGEST_SCAN = Duration.ofDays(365);
-
   private final @Nullable IdleShare share;
   private final int limit;
   private final Consumer<String> tell;
@@ -88,7 +85,7 @@ final class ExpiryPlan {
               .mapAsync(READS_IN_FLIGHT, finding -> withExistence(store, finding))
               .takeWhile(this::add)
               .runWith(Sink.ignore(), system),
-          LONGEST_SCAN);
+          Answers.NO_TIMEOUT);
       // A stream may have got events between the scan's look at the subscriptions and its read.
       List<String> ids = deletions.stream().map(Deletion::streamId).toList();
       Map<String, Set<String>> needed =

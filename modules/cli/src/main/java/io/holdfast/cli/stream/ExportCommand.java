@@ -14,7 +14,6 @@ import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import java.util.Stack;
@@ -33,7 +32,6 @@ import picocli.CommandLine.Option;
             + " of many streams to a folder. Encrypted payloads stay encrypted. `stream import`"
             + " stores the events again.")
 final class ExportCommand extends OneStreamCommand {
-  private static final Duration NO_TIMEOUT = Duration.ofDays(365);
   private static final int MAX_SHOWN_IDS = 10;
 
   @Option(
@@ -154,7 +152,7 @@ final class ExportCommand extends OneStreamCommand {
                     lastPrinted.set(row.sequenceNr());
                   },
                   node.system()),
-          NO_TIMEOUT);
+          Answers.NO_TIMEOUT);
     } catch (RuntimeException e) {
       if (lastPrinted.get() > 0) {
         String when = DamageException.in(e).isPresent() ? "After the repair, go" : "Go";

@@ -18,7 +18,6 @@ import java.lang.reflect.Constructor;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +36,6 @@ import picocli.CommandLine.Option;
     description =
         "Shows a decider's state at a version or a time. Runs the decider and the serializer of your service.")
 final class StateCommand extends OneStreamCommand {
-  private static final Duration NO_TIMEOUT = Duration.ofDays(365);
-
   private record Shown(String streamId, long version, Object state) {}
 
   static final class Serialization {
@@ -83,7 +80,7 @@ final class StateCommand extends OneStreamCommand {
   @Override
   int run(LocalNode node, StreamOwnership owner) {
     try (URLClassLoader classes = openClassPath()) {
-      Decided<Object, Object> past = Answers.get(load(service(node, classes)), NO_TIMEOUT);
+      Decided<Object, Object> past = Answers.get(load(service(node, classes)), Answers.NO_TIMEOUT);
       print(
           new Shown(id(), past.version(), past.state()),
           out ->
