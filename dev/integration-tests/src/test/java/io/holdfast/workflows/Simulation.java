@@ -189,7 +189,7 @@ final class Simulation {
 
   private Positions positions() {
     Dispatch node = withoutCrashes();
-    var firstStart = new FirstStart(TRIP.definition(), node.engine().routing, subscription, 0);
+    var firstStart = new FirstStart(TRIP.definition(), node.engine().routing, subscription, 0, () -> false);
     return new Positions(node.engine(), node.wheel(), subscription, firstStart);
   }
 

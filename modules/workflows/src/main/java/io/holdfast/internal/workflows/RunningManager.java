@@ -21,6 +21,7 @@ import io.holdfast.workflows.ManagerStatus;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /** A manager on one node: its subscription, and the thread that fires its deadlines. */
@@ -59,7 +60,7 @@ public final class RunningManager {
     TimingWheel wheel =
         new TimingWheel(definition.storedName(), routing.processes().store(), clock, this::grown);
     this.engine = new Engine(definition, routing, targets, wheel, clock, host, onCallEnded);
-    this.firstStart = new FirstStart(definition, routing, host, beginningOf(system, clock));
+    this.firstStart = new FirstStart(definition, routing, host, beginningOf(system, clock), this::hasPeers);
     this.deadlines = new DeadlineThread(system, definition.storedName(), wheel, engine, host);
     this.inspection = new Inspection(definition.storedName(), engine, deadlines.wheel);
   }
@@ -67,6 +68,10 @@ public final class RunningManager {
   /** When the actor system began. The clock of a test may be behind the real one. */
   private static long beginningOf(ActorSystem<?> system, InstantSource clock) {
     return system.startTime() - Math.max(0, System.currentTimeMillis() - clock.millis());
+  }
+
+  private boolean hasPeers() {
+    return Cluster.get(system).state().members().size() > 1;
   }
 
   private void grown(String slot) {

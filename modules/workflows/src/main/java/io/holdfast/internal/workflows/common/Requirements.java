@@ -50,7 +50,7 @@ public final class Requirements {
           && known.stream()
               .noneMatch(it -> type.isAssignableFrom(it) || it.isAssignableFrom(type))) {
         throw new IllegalArgumentException(
-            "process manager '%s' may store a %s, which the store's serializer does not know; register this class with it"
+            "process manager '%s' may store a %s, which the store's serializer does not know; register this class with it, or declare only the classes that the manager uses"
                 .formatted(manager, type.getName()));
       }
     }

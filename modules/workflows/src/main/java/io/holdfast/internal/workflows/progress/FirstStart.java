@@ -12,10 +12,13 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.process.Definition;
 import io.holdfast.internal.workflows.process.Routing;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -23,9 +26,18 @@ import java.util.function.Predicate;
  * only have been renamed, and would then repeat all its commands.
  *
  * @param serviceBeganMillis later events are requests that have come before the manager runs
+ * @param hasPeers whether the cluster has other nodes
  */
 public record FirstStart(
-    Definition<?, ?> definition, Routing routing, Host host, long serviceBeganMillis) {
+    Definition<?, ?> definition,
+    Routing routing,
+    Host host,
+    long serviceBeganMillis,
+    BooleanSupplier hasPeers) {
+  /** In a store this young, another node may have taken requests, and be about to start it. */
+  private static final Duration YOUNG = Duration.ofMinutes(1);
+
+  private record Found(String description, long timestamp) {}
 
   /** Call this only while the manager's subscription does not exist. It stores nothing. */
   public CompletionStage<?> check() {
@@ -35,7 +47,7 @@ public record FirstStart(
     return hasBookkeeping()
         .thenCompose(has ->
             has
-                ? completedFuture(Optional.<String>empty())
+                ? completedFuture(Optional.<Found>empty())
                 : first(routing.filter(), it -> it.filter(this::isPastInput).isPresent()))
         .thenCompose(past -> past.map(this::refuseUnlessItHasRun).orElse(completedFuture(null)));
   }
@@ -60,30 +72,40 @@ public record FirstStart(
   }
 
   /** Release 186bd455 stored only the streams of processes. */
-  private CompletionStage<Void> refuseUnlessItHasRun(String pastEvent) {
+  private CompletionStage<Void> refuseUnlessItHasRun(Found past) {
     return first(routing.processes().filter(), _ -> true)
         .thenAccept(step -> {
-          if (step.isEmpty()) {
-            throw new RejectedException(
-                "*",
-                ("process manager '%s' has never run as '%s', and would act on earlier events, such as %s."
-                        + " If it is renamed, add storedAs with its first name. Otherwise add"
-                        + " from(FeedOffset.now()), or from(FeedOffset.beginning()) to act on them")
-                    .formatted(definition.name(), definition.storedName(), pastEvent));
+          if (step.isPresent()) {
+            return;
           }
+          String problem =
+              ("process manager '%s' has never run as '%s', and would act on earlier events, such as %s."
+                      + " If it is renamed, add storedAs with its first name. Otherwise add"
+                      + " from(FeedOffset.since(Instant.parse(\"%s\"))) to begin at this node's start, or"
+                      + " from(FeedOffset.beginning()) to act on them")
+                  .formatted(
+                      definition.name(),
+                      definition.storedName(),
+                      past.description(),
+                      Instant.ofEpochMilli(serviceBeganMillis));
+          boolean isYoung = System.currentTimeMillis() - past.timestamp() < YOUNG.toMillis();
+          throw isYoung && hasPeers.getAsBoolean()
+              ? new UnavailableException("*", "unless another node starts it first, " + problem)
+              : new RejectedException("*", problem);
         });
   }
 
   /** Names the first event of the feed that passes a test. */
-  private CompletionStage<Optional<String>> first(
+  private CompletionStage<Optional<Found>> first(
       FeedFilter filter, Predicate<Optional<StreamDomainEvent<?>>> test) {
-    List<String> found = new ArrayList<>();
+    List<Found> found = new ArrayList<>();
     Host.Visitor visitor =
         (stream, version, event) -> {
           if (host.isStopped()) {
             throw new UnavailableException("*", "the manager has stopped on this node");
           } else if (test.test(event)) {
-            found.add("event %s of stream '%s'".formatted(version, stream));
+            long timestamp = event.map(StreamDomainEvent::timestamp).orElse(0L);
+            found.add(new Found("event %s of stream '%s'".formatted(version, stream), timestamp));
           }
           return found.isEmpty();
         };
