@@ -65,11 +65,15 @@ public final class ProcessDecider<S, E>
   record Resume(String envelopeId, Take take) implements Call {}
 
   /** What happens to the commands behind an untimed one, if no function receives its answer. */
-  public enum Later {
-    SEND,
-    /** The answer fails with an {@link UnreceivedException}. */
-    HOLD,
-    DROP
+  public sealed interface Later {
+    Later SEND = new Send(List.of());
+
+    /** The answer fails with an {@link UnreceivedException} if there are any. */
+    Later ASK = new Ask();
+
+    record Send(List<String> exceptIds) implements Later {}
+
+    record Ask() implements Later {}
   }
 
   /**
@@ -239,12 +243,16 @@ public final class ProcessDecider<S, E>
     events.add(new ProcessCommandAnswered(answer.id(), answer.isAccepted()));
     boolean hasEnded = state.phase() == Phase.ENDED;
     if (hasEnded || answer.input().filter(definition.manager()::reactsTo).isEmpty()) {
-      List<String> behind =
-          answer.later() == Later.SEND ? List.of() : state.commandsBehind(answer.id());
-      if (answer.later() == Later.HOLD && !behind.isEmpty()) {
+      if (answer.later() instanceof Later.Send(List<String> dropped)) {
+        dropped.stream()
+            .filter(state::awaits)
+            .forEach(id -> events.add(new ProcessCommandAnswered(id, /* accepted= */ false)));
+        return events;
+      }
+      List<String> behind = state.commandsBehind(answer.id());
+      if (!behind.isEmpty()) {
         throw new UnreceivedException(hasEnded, behind);
       }
-      behind.forEach(id -> events.add(new ProcessCommandAnswered(id, /* accepted= */ false)));
       return events;
     }
     // A restore may lose an answer, and the next may differ. Their commands must have other ids.

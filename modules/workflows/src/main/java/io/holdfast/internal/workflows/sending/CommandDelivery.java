@@ -96,7 +96,7 @@ public record CommandDelivery(
         /* isAccepted= */ !isRefused,
         command.due().isEmpty() ? Optional.of(input) : Optional.empty(),
         clock.instant(),
-        isRefused && command.due().isEmpty() ? Later.HOLD : Later.SEND);
+        isRefused && command.due().isEmpty() ? Later.ASK : Later.SEND);
   }
 
   private CompletionStage<?> afterDecision(
@@ -157,14 +157,13 @@ public record CommandDelivery(
 
   /**
    * Never parks again. The function for refusals may be why the command was parked, so its failure
-   * does not count. Unless a function receives the refusal, the later commands are dropped.
+   * does not count. Unless a function receives the refusal, the commands that depend on it are dropped.
    */
   CompletionStage<Boolean> refuseDiscarded(StoredMessage command) {
     var reason = new CommandRefusedException("an operator has discarded the command");
     return StageFailures.ignoringClosed(
         StageFailures.<Boolean>caught(() ->
-                refusals.store(
-                    command, refusalOf(command, reason).with(Later.DROP), reason, Set.of()))
+                refusals.storeDiscard(command, refusalOf(command, reason), reason))
             .exceptionallyCompose(failure ->
                 StageFailures.isOutage(failure)
                     ? failedFuture(failure)

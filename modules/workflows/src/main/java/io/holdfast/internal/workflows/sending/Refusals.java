@@ -99,8 +99,14 @@ public final class Refusals {
         "A discarded command of '{}' is not compensated, because onRefused has failed: {}",
         command.envelope().streamId(),
         StageFailures.storableText(failure, store));
-    Answer answer = Answer.dropping(command.processId(), command.id()).with(Later.DROP);
-    return store(command, answer, reason, Set.of());
+    Answer answer = Answer.dropping(command.processId(), command.id());
+    return storeDiscard(command, command.due().isEmpty() ? answer.with(Later.ASK) : answer, reason);
+  }
+
+  /** Parks nothing: if no function receives it, the commands that depend on it are dropped. */
+  CompletionStage<Boolean> storeDiscard(
+      StoredMessage command, Answer answer, CommandRefusedException reason) {
+    return store(command, answer, reason, Set.of(), /* mayPark= */ false);
   }
 
   /**
@@ -110,6 +116,15 @@ public final class Refusals {
    */
   CompletionStage<Boolean> store(
       StoredMessage command, Answer answer, CommandRefusedException reason, Set<String> subjects) {
+    return store(command, answer, reason, subjects, /* mayPark= */ true);
+  }
+
+  private CompletionStage<Boolean> store(
+      StoredMessage command,
+      Answer answer,
+      CommandRefusedException reason,
+      Set<String> subjects,
+      boolean mayPark) {
     EventMetadata metadata = command.metadata().with(EXCEPTION, reason.getClass().getName());
     return processes
         .answer(answer, metadata)
@@ -117,11 +132,11 @@ public final class Refusals {
           if (!(StageFailures.unwrap(failure) instanceof UnreceivedException unreceived)) {
             return failedFuture(failure);
           }
-          return isAbandonedRetry(command, unreceived)
-              .thenCompose(isAbandoned ->
-                  isAbandoned
-                      ? processes.answer(answer.with(Later.SEND), metadata)
-                      : failedFuture(parking(command, reason, unreceived.hasEnded)));
+          return dependingOn(command, unreceived.behind)
+              .thenCompose(dependent ->
+                  mayPark && !dependent.isEmpty()
+                      ? failedFuture(parking(command, reason, unreceived.hasEnded))
+                      : processes.answer(answer.with(new Later.Send(dependent)), metadata));
         })
         .thenCompose(stored -> {
           if (stored.isEmpty()) {
@@ -143,18 +158,18 @@ public final class Refusals {
   }
 
   /**
-   * Whether an event or a deadline has ended a loop of retries. It has seen only refusals, so its
-   * commands do not depend on the last attempt.
+   * An event or a deadline may come between the commands of a chain. Its own commands do not depend
+   * on the chain's last one: a moment later, they would have followed the refusal.
    */
-  private CompletionStage<Boolean> isAbandonedRetry(
-      StoredMessage command, UnreceivedException refusal) {
-    boolean followsRefusal = Memos.string(command.envelope(), EXCEPTION).isPresent();
-    return refusal.hasEnded && followsRefusal
-        ? processes
-            .messages
-            .withIds(command.processId(), refusal.behind)
-            .thenApply(later -> later.stream().noneMatch(StoredMessage::followsAnswer))
-        : completedFuture(false);
+  private CompletionStage<List<String>> dependingOn(StoredMessage command, List<String> behind) {
+    if (!command.followsAnswer()) {
+      return completedFuture(behind);
+    }
+    return processes
+        .messages
+        .withIds(command.processId(), behind)
+        .thenApply(later ->
+            later.stream().filter(StoredMessage::followsAnswer).map(StoredMessage::id).toList());
   }
 
   private static boolean isRefusal(StreamDomainEvent<?> event) {
