@@ -230,6 +230,13 @@ final class KeptCheckouts implements KeptPart {
       faults.clear();
       assertThat(get(shop.subscription.replayParked()).failed()).isZero();
       shop.passTo(4);
+      if (scene.commit().equals(FIRST_RELEASE)) {
+        // Its copy has no redacted form, so nothing tells the erasure from a loss.
+        List<ParkedEvent> parked = get(shop.subscription.parked());
+        assertThat(parked).map(ParkedEvent::streamId).containsOnly(NAME + ".process|waiting-erased");
+        get(shop.subscription.discardParked(parked.getFirst()));
+        shop.passTo(4);
+      }
       assertResults(shop);
       get(shop.subscription.reset(FeedOffset.beginning()));
       shop.passTo(5);

@@ -239,7 +239,7 @@ class StreamImportTest {
     var data =
         new EventData(
             "e\t" + Objects.hash(payload, metadata),
-            "Charged",
+            id.startsWith("Bill|") ? "Charged" : "Unregistered", // which no store must read
             payload,
             metadata,
             Set.of("ä", "b"));
