@@ -189,7 +189,8 @@ final class Simulation {
 
   private Positions positions() {
     Dispatch node = withoutCrashes();
-    var firstStart = new FirstStart(TRIP.definition(), node.engine().routing, subscription, 0, () -> false);
+    var firstStart =
+        new FirstStart(TRIP.definition(), node.engine().routing, subscription, 0, () -> false);
     return new Positions(node.engine(), node.wheel(), subscription, firstStart);
   }
 

@@ -218,7 +218,8 @@ class PeerHistoriesTest {
 
   /**
    * A projection that starts halfway is behind the deletions of some accounts, and follows the
-   * others. Holdfast's {@link Cleanup} takes events out of the feed, so it waits for the projection.
+   * others. Holdfast's {@link Cleanup} takes events out of the feed, so it waits for the
+   * projection.
    */
   private static void round(
       int round,

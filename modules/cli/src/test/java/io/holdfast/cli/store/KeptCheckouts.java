@@ -233,7 +233,9 @@ final class KeptCheckouts implements KeptPart {
       if (scene.commit().equals(FIRST_RELEASE)) {
         // Its copy has no redacted form, so nothing tells the erasure from a loss.
         List<ParkedEvent> parked = get(shop.subscription.parked());
-        assertThat(parked).map(ParkedEvent::streamId).containsOnly(NAME + ".process|waiting-erased");
+        assertThat(parked)
+            .map(ParkedEvent::streamId)
+            .containsOnly(NAME + ".process|waiting-erased");
         get(shop.subscription.discardParked(parked.getFirst()));
         shop.passTo(4);
       }

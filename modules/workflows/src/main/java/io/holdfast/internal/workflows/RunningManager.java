@@ -60,7 +60,8 @@ public final class RunningManager {
     TimingWheel wheel =
         new TimingWheel(definition.storedName(), routing.processes().store(), clock, this::grown);
     this.engine = new Engine(definition, routing, targets, wheel, clock, host, onCallEnded);
-    this.firstStart = new FirstStart(definition, routing, host, beginningOf(system, clock), this::hasPeers);
+    this.firstStart =
+        new FirstStart(definition, routing, host, beginningOf(system, clock), this::hasPeers);
     this.deadlines = new DeadlineThread(system, definition.storedName(), wheel, engine, host);
     this.inspection = new Inspection(definition.storedName(), engine, deadlines.wheel);
   }

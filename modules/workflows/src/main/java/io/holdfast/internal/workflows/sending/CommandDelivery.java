@@ -157,13 +157,14 @@ public record CommandDelivery(
 
   /**
    * Never parks again. The function for refusals may be why the command was parked, so its failure
-   * does not count. Unless a function receives the refusal, the commands that depend on it are dropped.
+   * does not count. Unless a function receives the refusal, the commands that depend on it are
+   * dropped.
    */
   CompletionStage<Boolean> refuseDiscarded(StoredMessage command) {
     var reason = new CommandRefusedException("an operator has discarded the command");
     return StageFailures.ignoringClosed(
-        StageFailures.<Boolean>caught(() ->
-                refusals.storeDiscard(command, refusalOf(command, reason), reason))
+        StageFailures.<Boolean>caught(
+                () -> refusals.storeDiscard(command, refusalOf(command, reason), reason))
             .exceptionallyCompose(failure ->
                 StageFailures.isOutage(failure)
                     ? failedFuture(failure)
