@@ -112,8 +112,9 @@ class NewManagerTest {
       var started = later.subscription("Both").started().toCompletableFuture();
       await().until(() -> started.isDone() || !log.containing("Both.process").isEmpty());
 
-      assertThat(refundsAfter(cluster.store(0), refunds("Both"))).containsExactly("Both");
+      builder(cluster.store(0), refunds("Both")).start();
       get(started);
+      await().until(() -> Doors.visitors(cluster.store(0), "till").equals(List.of("Both")));
     }
   }
 

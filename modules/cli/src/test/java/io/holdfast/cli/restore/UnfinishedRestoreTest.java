@@ -145,8 +145,8 @@ class UnfinishedRestoreTest {
     execute(insert.formatted("Idle.process", FeedOffset.beginning()));
 
     assertThat(steps.run(ExitCode.NEGATIVE, steps.returnToService()).out())
-        .contains("Billing.process: It was not reset")
-        .doesNotContain("Idle.process: It was not reset");
+        .contains("'Billing.process': It was not reset")
+        .doesNotContain("Idle.process");
   }
 
   @Test
