@@ -201,7 +201,9 @@ class StreamImportTest {
     EventStore encrypting =
         EventStore.builder(node.system())
             .serializer(JsonEventSerializer.lossless().register("Private", Charged.class).build())
-            .encryption(MasterKey.ofFile(key), (type, _) -> Optional.of("zoe").filter(_ -> type.equals("Private")))
+            .encryption(
+                MasterKey.ofFile(key),
+                (type, _) -> Optional.of("zoe").filter(_ -> type.equals("Private")))
             .start();
     get(encrypting.append(AppendEventInput.of("Person|1", new Charged(5))));
     String line = renamed(exportFromTheFeed(encrypting, "Person|1"), "Person|1", "Clear|1");
