@@ -85,6 +85,7 @@
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <axe.version>4.11.3</axe.version>
+    <selenium.version>4.53.0</selenium.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <picocli.version>4.7.7</picocli.version>
     <byte-buddy.version>1.18.18</byte-buddy.version>
@@ -447,6 +448,11 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.seleniumhq.selenium</groupId>
+        <artifactId>selenium-chrome-driver</artifactId>
+        <version>${selenium.version}</version>
       </dependency>
       <dependency>
         <groupId>com.deque.html.axe-core</groupId>
