@@ -5,13 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The other tests rely on clicks that arrive once, although the page changes meanwhile. */
+/** The other tests rely on complaints, and on clicks that arrive once while the page changes. */
 @Tag("slow")
 @Tag("sample")
 class BrowserTabTest extends PageFixture {
+  @Test
+  void complainsOfErrorsButNotOfRefusedRequests() {
+    load(api.node(0), "/transfer");
+    tab.run("document.body.setAttribute('style', 'color: red')");
+    tab.run("return new Promise(done => setTimeout(() => { done(); throw Error('planted') }))");
+    assertThat(tab.evaluate("fetch('/api/none').then(answer => answer.ok)").asBoolean()).isFalse();
+    tab.open("about:blank");
+    assertThat(String.join("\n", tab.complaints()))
+        .contains("Content Security Policy", "planted")
+        .doesNotContain("/api/none");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -22,7 +35,7 @@ class BrowserTabTest extends PageFixture {
       })
   void clicksOnlyTheWantedElement(String change) {
     for (String moment : List.of("mousemove", "mousedown")) {
-      tab.evaluate(
+      tab.run(
           """
           document.body.innerHTML = '<button id=wanted>Wanted</button><button id=other>The other</button>';
           window.seen = [];

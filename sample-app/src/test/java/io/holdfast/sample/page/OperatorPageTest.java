@@ -101,7 +101,7 @@ class OperatorPageTest extends PageFixture {
     String row = "main .parked li[data-event*=order-slow]";
     show("/subscriptions");
     tab.untilText("main .subscription .hint", " 0 parked");
-    tab.evaluate(
+    tab.run(
         """
         window.direct = window.fetch;
         window.release = null;
@@ -110,8 +110,7 @@ class OperatorPageTest extends PageFixture {
           if (!String(path).endsWith('/parked')) return answer;
           window.release?.();
           return new Promise((resolve) => (window.release = () => resolve(answer)));
-        };
-        true\
+        };\
         """);
     try {
       append("order-slow", "OrderShipped", "{}");
@@ -119,7 +118,7 @@ class OperatorPageTest extends PageFixture {
       append("order-slow", "OrderShipped", "[]");
       tab.until("document.querySelectorAll('" + row + "').length === 1");
     } finally {
-      tab.evaluate("window.fetch = window.direct; window.release?.(); true");
+      tab.run("window.fetch = window.direct; window.release?.()");
     }
     tab.until("document.querySelectorAll('" + row + "').length === 2");
     tab.click("main .subscription .push input");
@@ -177,7 +176,7 @@ class OperatorPageTest extends PageFixture {
               .sort((a, b) => a.address.localeCompare(b.address, undefined, {numeric: true}))
               .forEach((member, at) => (member.httpAddress = `http://127.0.0.1:${10000 - at}`));
             return Response.json(cluster);
-          }; } 0\
+          }; }\
         """);
     tab.changeFragment("/cluster");
 

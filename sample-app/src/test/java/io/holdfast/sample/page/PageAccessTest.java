@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.openqa.selenium.Keys;
 
 /** Whether everybody can use the page: with a keyboard, on a phone, with a screen reader. */
 @Tag("slow")
@@ -32,7 +33,7 @@ class PageAccessTest extends PageFixture {
           return tab.text("h1").equals("Cluster");
         });
     tab.evaluate("document.querySelector('.skip').focus()");
-    tab.press("Enter");
+    tab.press(Keys.ENTER);
     tab.until("document.activeElement.id === 'main'");
     assertThat(tab.text("h1")).isEqualTo("Cluster");
     tab.press("?");
@@ -46,7 +47,7 @@ class PageAccessTest extends PageFixture {
     tab.until("document.documentElement.dataset.theme === 'dark'");
     tab.press("t");
     tab.until("document.documentElement.dataset.theme === undefined");
-    tab.press("Tab");
+    tab.press(Keys.TAB);
     assertThat(tab.evaluate("document.activeElement.matches(':focus-visible')").asBoolean())
         .isTrue();
   }
@@ -144,7 +145,7 @@ class PageAccessTest extends PageFixture {
     tab.look(390, 844, "dark");
     assertAccessible(name, 390, "dark");
     tab.look(1280, 800, "light");
-    tab.press("Escape");
+    tab.press(Keys.ESCAPE);
     tab.until("!document.querySelector('dialog')");
   }
 }

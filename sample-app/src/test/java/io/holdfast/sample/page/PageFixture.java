@@ -1,29 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.page;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.console.internal.http.ApiCluster;
-import io.holdfast.test.Programs;
 import io.holdfast.test.browser.BrowserTab;
-import io.holdfast.test.browser.Chromium;
 import io.holdfast.test.browser.SharedBrowser;
 import io.holdfast.testkit.CassandraExtension;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,25 +31,14 @@ abstract class PageFixture {
 
   static ApiCluster api;
   static BrowserTab tab;
-  private static @Nullable SharedBrowser browser;
 
   /** Whether the tab has the page of the first node, and no test has altered it. */
   private static boolean isPageReusable;
 
-  @RegisterExtension static final BeforeAllCallback BROWSER = PageFixture::findBrowser;
-
-  private static void findBrowser(ExtensionContext context) {
-    Optional<Path> program = Chromium.find();
-    assumeTrue(
-        Programs.canTest("chromium", program.isPresent()),
-        "no Chromium on the PATH: the page is not tested; Debian's package is 'chromium'");
-    browser = SharedBrowser.get(context, program.get());
-  }
-
   @BeforeAll
   static void startNodes() {
+    tab = SharedBrowser.tabOrSkip();
     api = ApiCluster.shared(CASSANDRA);
-    tab = requireNonNull(browser).tab();
     tab.remember(api.node(0).resolve("/"), "token", ApiCluster.TOKEN);
   }
 
@@ -78,9 +58,7 @@ abstract class PageFixture {
 
   @AfterEach
   void nothingWasComplainedAbout() {
-    List<String> complaints = List.copyOf(tab.complaints());
-    tab.complaints().clear();
-    assertThat(complaints).isEmpty();
+    assertThat(tab.complaints()).isEmpty();
   }
 
   /** A picture of a state, in the size of those in the documentation. */
@@ -125,7 +103,7 @@ abstract class PageFixture {
   /** Runs a script whose effects must not reach the next view. */
   static void alterPage(String script) {
     isPageReusable = false;
-    tab.evaluate(script);
+    tab.run(script);
   }
 
   static void load(URI site, String view) {

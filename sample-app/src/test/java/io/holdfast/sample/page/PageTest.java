@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.openqa.selenium.Keys;
 
 /** What users do on the page. */
 @Tag("slow")
@@ -62,13 +63,13 @@ class PageTest extends PageFixture {
         .matches("sorted-1 2 .+ sorted-2 1 .+ sorted-9 1 .+ sorted-10 1 .+");
     tab.fill("input[type=search]", "other-");
     tab.untilText("main .ids", "other-<img src=x onerror");
-    tab.press("Escape");
+    tab.press(Keys.ESCAPE);
     tab.press("/");
     tab.fill("input[type=search]", "meter-a");
     tab.untilText("main .ids", "meter-a");
-    tab.press("Escape");
+    tab.press(Keys.ESCAPE);
     tab.press("j");
-    tab.press("Enter");
+    tab.press(Keys.ENTER);
 
     tab.untilText("main h1", "meter-a");
     tab.untilText("main .head", "version 2");
@@ -100,11 +101,11 @@ class PageTest extends PageFixture {
     tab.untilText("main .more", "50 of 120");
 
     tab.fill("main [name=at]", "80");
-    tab.press("Enter");
+    tab.press(Keys.ENTER);
     tab.untilText("main .event:first-child .type", "T80");
     tab.until("document.querySelectorAll('main .event').length === 41");
     tab.fill("main [name=type]", "T90");
-    tab.press("Enter");
+    tab.press(Keys.ENTER);
     tab.until("document.querySelectorAll('main .event').length === 1");
     tab.untilText("main .event .type", "T90");
     tab.choose("main [name=time]", "2020-01-31T12:00:00");
@@ -273,7 +274,7 @@ class PageTest extends PageFixture {
     show("/streams/typed-1");
     tab.untilText("main .head", "version 1");
     tab.fill("main [name=type]", "None");
-    tab.press("Enter");
+    tab.press(Keys.ENTER);
     tab.untilText("main .empty", "No such event");
     tab.clickButton("Follow");
     tab.untilText("main .head", "Following");
@@ -297,7 +298,7 @@ class PageTest extends PageFixture {
           const part = await read.call(this);
           window.hasCome ||= String(part.value).includes('Hurried');
           return part;
-        }; } 0\
+        }; }\
       """;
 
   /** The event comes after the node has answered, and before the page has the answer. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +30,7 @@ class TransferPageTest extends PageFixture {
         this.upload.dispatchEvent(new ProgressEvent('progress', {loaded: file.size}));
         window.report = line => (text += JSON.stringify(line) + '\\n', this.dispatchEvent(new Event('progress')));
         window.breakOff = () => this.dispatchEvent(new Event('load'));
-      }; 0\
+      };\
       """;
 
   @BeforeEach
@@ -44,12 +43,6 @@ class TransferPageTest extends PageFixture {
     show("/transfer");
     tab.choose("main input[type=file]", Files.writeString(folder.resolve("log.ndjson"), log));
     alterPage(RECORD_TOASTS);
-  }
-
-  /** After a failure, the browser's warning about a running transfer would block later tests. */
-  @AfterEach
-  void allowLeaving() {
-    tab.evaluate("Event.prototype.preventDefault = () => {}; 0");
   }
 
   @Test

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The console's page in Chromium. It leaves pictures in {@code target/screenshots}. */
@@ -53,10 +52,6 @@ class ConsolePageTest {
   private static final String LONG_ID = "CustomerAccount|3f2b8c1e-5a47-4d0b-9c63-7e1f0a2d4b58";
 
   private static BrowserTab tab;
-
-  @RegisterExtension
-  static final BeforeAllCallback BROWSER = context -> tab = SharedBrowser.orSkip(context).tab();
-
   @AutoClose private static TestCluster cluster;
   private static String keyspace;
   private static EventStore store;
@@ -68,6 +63,7 @@ class ConsolePageTest {
 
   @BeforeAll
   static void start() {
+    tab = SharedBrowser.tabOrSkip();
     keyspace = CASSANDRA.newKeyspaceName();
     String settings =
         "holdfast { console { port = 0, actions = on }, subscription.max-attempts = 2 }";
@@ -254,11 +250,10 @@ class ConsolePageTest {
     tab.untilText("main .events", "hello");
     pictures("following");
 
-    tab.evaluate(
-        "window.direct = fetch, fetch = () => Promise.reject(new TypeError('offline')), 0");
+    tab.run("window.direct = fetch; fetch = () => Promise.reject(new TypeError('offline'))");
     tab.untilText("main", "Connecting …");
     append("Chat|1", "Said", "more than one page", 250);
-    tab.evaluate("fetch = direct, 0");
+    tab.run("fetch = direct");
     tab.untilText("main .head", "version 251");
     assertThat(tab.texts("main .event .version")).hasSize(251).doesNotHaveDuplicates();
   }

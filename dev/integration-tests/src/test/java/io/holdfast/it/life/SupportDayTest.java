@@ -20,7 +20,6 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,11 +37,9 @@ class SupportDayTest {
 
   private static BrowserTab tab;
 
-  @RegisterExtension
-  static final BeforeAllCallback BROWSER = context -> tab = SharedBrowser.orSkip(context).tab();
-
   @Test
   void findsAParkedEventReplaysItAndSeesTheReadModelCatchUp(@TempDir Path folder) throws Exception {
+    tab = SharedBrowser.tabOrSkip();
     Path key =
         Files.writeString(folder.resolve("key"), Base64.getEncoder().encodeToString(new byte[32]));
     try (KafkaBroker broker =

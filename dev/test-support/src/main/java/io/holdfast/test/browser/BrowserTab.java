@@ -2,6 +2,7 @@
 package io.holdfast.test.browser;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,36 +12,44 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.openqa.selenium.By;
+import org.openqa.selenium.ElementNotInteractableException;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
 
-/** A tab of a browser, used as a person would: by keyboard and mouse, and by looking at it. */
+/**
+ * A tab of a browser, used as a person would: by keyboard and mouse, and by looking at it. Scripts
+ * find and read an element in one step, because the page may replace it at any time. If the page
+ * opens an alert, the next call fails.
+ */
 public final class BrowserTab {
+  private static final ObjectMapper JSON = new ObjectMapper();
   private static final String AXE = axe();
   private static final int TABS = 20;
   private static final int MAX_TABS = 500;
-  private static final Map<String, Object> TAB =
-      Map.of("type", "keyDown", "key", "Tab", "code", "Tab", "windowsVirtualKeyCode", 9);
 
   /**
-   * Returns the middle of an element, or null if it cannot be clicked now. The page may change
-   * before the mouse events arrive. So they are swallowed once one misses the element, and {@code
-   * window.aim} says whether it got its click.
+   * Returns an element, or null if it cannot be clicked now. The page may change after Selenium has
+   * located it, and before the mouse events arrive. So they are swallowed once one misses the
+   * element, and {@code window.aim} says whether it got its click.
    */
   private static final String AIM =
       """
       (e => {
         if (!e || e.disabled) return null;
         e.scrollIntoView({block: 'center', behavior: 'instant'});
-        const [box] = e.getClientRects();
-        if (!box) return null;
         const aim = window.aim = {guard: new AbortController()};
         for (const type of ['mousedown', 'mouseup', 'click']) {
           addEventListener(type, event => {
@@ -54,57 +63,23 @@ public final class BrowserTab {
             }
           }, {capture: true, signal: aim.guard.signal});
         }
-        return {x: box.x + box.width / 2, y: box.y + box.height / 2};
+        return e;
       })\
       """;
 
-  private final DevTools tools;
-  private final String session;
-  private final List<String> complaints = new CopyOnWriteArrayList<>();
+  private final ChromeDriver driver;
 
-  BrowserTab(DevTools tools) {
-    this.tools = tools;
-    String target =
-        tools
-            .call(null, "Target.createTarget", Map.of("url", "about:blank"))
-            .get("targetId")
-            .asText();
-    session =
-        tools
-            .call(null, "Target.attachToTarget", Map.of("targetId", target, "flatten", true))
-            .get("sessionId")
-            .asText();
-    tools.onEvent(this::listen);
-    call("Page.enable", Map.of());
-    call("Runtime.enable", Map.of());
-    call("Log.enable", Map.of());
+  BrowserTab(ChromeDriver driver) {
+    this.driver = driver;
   }
 
-  private JsonNode call(String method, Map<String, ?> parameters) {
-    return tools.call(session, method, parameters);
-  }
-
-  private void listen(JsonNode event) {
-    JsonNode params = event.path("params");
-    switch (event.path("method").asText()) {
-      case "Runtime.exceptionThrown" -> complaints.add(params.toString());
-      // A refused request is logged too; the test causes some.
-      case "Log.entryAdded" -> {
-        JsonNode entry = params.path("entry");
-        if (entry.path("level").asText().equals("error")
-            && !entry.path("source").asText().equals("network")) {
-          complaints.add(entry.toString());
-        }
-      }
-      // An alert would stop the page: it could only be one that an event has brought in.
-      case "Page.javascriptDialogOpening" -> complaints.add("a script of the data ran: " + params);
-      default -> {}
-    }
-  }
-
-  /** Exceptions of scripts, and what the content security policy has refused. */
+  /** Errors of scripts, and what the content security policy has refused, since the last call. */
   public List<String> complaints() {
-    return complaints;
+    return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
+        .map(LogEntry::getMessage)
+        // A refused request is logged too; the tests cause some.
+        .filter(message -> !message.contains(" - Failed to load resource: "))
+        .toList();
   }
 
   private static String axe() {
@@ -122,22 +97,19 @@ public final class BrowserTab {
    */
   public List<String> barriers() {
     if (!evaluate("'axe' in window").asBoolean()) {
-      evaluate(AXE + ";0");
+      run(AXE);
     }
-    List<String> barriers = new ArrayList<>();
-    evaluate(
-            "axe.run(document, {resultTypes: ['violations']}).then(({violations}) =>"
-                + " violations.flatMap(({id, nodes}) =>"
-                + " nodes.map(node => `${id}: ${node.target}: ${node.failureSummary}`)))")
-        .forEach(barrier -> barriers.add(barrier.asText()));
-    return barriers;
+    return strings(
+        "axe.run(document, {resultTypes: ['violations']}).then(({violations}) =>"
+            + " violations.flatMap(({id, nodes}) =>"
+            + " nodes.map(node => `${id}: ${node.target}: ${node.failureSummary}`)))");
   }
 
   public void look(int width, int height, String colours) {
-    call(
+    driver.executeCdpCommand(
         "Emulation.setDeviceMetricsOverride",
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 700));
-    call(
+    driver.executeCdpCommand(
         "Emulation.setEmulatedMedia",
         Map.of(
             "features",
@@ -152,7 +124,7 @@ public final class BrowserTab {
    * @param site the beginning of the pages' address, with the slash after the host
    */
   public void remember(URI site, String key, String value) {
-    call(
+    driver.executeCdpCommand(
         "Page.addScriptToEvaluateOnNewDocument",
         Map.of(
             "source",
@@ -161,7 +133,7 @@ public final class BrowserTab {
   }
 
   public void open(String url) {
-    call("Page.navigate", Map.of("url", url));
+    driver.get(url);
   }
 
   /** Goes to a fragment of the open page, which has handled the change when this returns. */
@@ -177,11 +149,12 @@ public final class BrowserTab {
    * @param pattern of their URLs; {@code *} stands for any characters
    */
   public void whileHolding(String pattern, Runnable action) {
-    call("Fetch.enable", Map.of("patterns", List.of(Map.of("urlPattern", pattern))));
+    driver.executeCdpCommand(
+        "Fetch.enable", Map.of("patterns", List.of(Map.of("urlPattern", pattern))));
     try {
       action.run();
     } finally {
-      call("Fetch.disable", Map.of());
+      driver.executeCdpCommand("Fetch.disable", Map.of());
     }
   }
 
@@ -192,27 +165,26 @@ public final class BrowserTab {
 
   /** The text of each element that matches. */
   public List<String> texts(String selector) {
-    List<String> texts = new ArrayList<>();
-    evaluate(
-            "[...document.querySelectorAll(%s)].map(e => e.textContent)".formatted(quote(selector)))
-        .forEach(text -> texts.add(text.asText()));
-    return texts;
+    return strings(
+        "[...document.querySelectorAll(%s)].map(e => e.textContent)".formatted(quote(selector)));
   }
 
   public void moveMouseAway() {
-    call("Input.dispatchMouseEvent", Map.of("type", "mouseMoved", "x", 0, "y", 0));
+    new Actions(driver, Duration.ZERO).moveToLocation(0, 0).perform();
+  }
+
+  /** Runs statements. */
+  public void run(String script) {
+    driver.executeScript(script);
   }
 
   /** The value of an expression; a promise is waited for. */
   public JsonNode evaluate(String expression) {
-    JsonNode result =
-        call(
-            "Runtime.evaluate",
-            Map.of("expression", expression, "returnByValue", true, "awaitPromise", true));
-    if (result.has("exceptionDetails")) {
-      throw new IllegalStateException(expression + " threw " + result.get("exceptionDetails"));
-    }
-    return result.path("result").path("value");
+    return JSON.valueToTree(driver.executeScript("return (" + expression + ")"));
+  }
+
+  private List<String> strings(String expression) {
+    return evaluate(expression).valueStream().map(JsonNode::asText).toList();
   }
 
   /** Waits until an expression is true. */
@@ -225,7 +197,7 @@ public final class BrowserTab {
       Awaitility.await(description).pollInterval(Duration.ofMillis(40)).until(condition);
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(
-          "not true: %s; %s; the page: %s".formatted(description, complaints, text("body")), e);
+          "not true: %s; %s; the page: %s".formatted(description, complaints(), text("body")), e);
     }
   }
 
@@ -252,24 +224,13 @@ public final class BrowserTab {
   }
 
   private boolean tryClick(String element) {
-    JsonNode middle = evaluate(AIM + "(" + element + ")");
-    if (!middle.isObject()) {
+    if (!(driver.executeScript("return " + AIM + "(" + element + ")") instanceof WebElement e)) {
       return false;
     }
-    for (String type : List.of("mouseMoved", "mousePressed", "mouseReleased")) {
-      call(
-          "Input.dispatchMouseEvent",
-          Map.of(
-              "type",
-              type,
-              "x",
-              middle.get("x"),
-              "y",
-              middle.get("y"),
-              "button",
-              "left",
-              "clickCount",
-              1));
+    try {
+      e.click();
+    } catch (StaleElementReferenceException | ElementNotInteractableException _) {
+      // It is replaced, hidden or covered, so it has got no click.
     }
     return evaluate("aim.guard.abort(), aim.hasHit").asBoolean();
   }
@@ -300,7 +261,8 @@ public final class BrowserTab {
         .asBoolean()) {
       return false;
     }
-    call("Input.insertText", Map.of("text", text));
+    // Single keys would be taken for shortcuts if the field lost the focus.
+    driver.executeCdpCommand("Input.insertText", Map.of("text", text));
     return evaluate(field + "?.value === " + quote(text)).asBoolean();
   }
 
@@ -312,54 +274,23 @@ public final class BrowserTab {
 
   public void choose(String selector, Path file) {
     until(element(selector));
-    JsonNode object =
-        call("Runtime.evaluate", Map.of("expression", element(selector))).path("result");
-    call(
-        "DOM.setFileInputFiles",
-        Map.of("files", List.of(file.toString()), "objectId", object.get("objectId").asText()));
+    driver.findElement(By.cssSelector(selector)).sendKeys(file.toString());
   }
 
-  /** Presses a key: a character, or {@code Enter}, {@code Tab}, {@code Escape}. */
-  public void press(String key) {
-    boolean character = key.length() == 1;
-    Map<String, Object> down =
-        character
-            ? Map.of("type", "keyDown", "key", key, "text", key)
-            : key.equals("Enter")
-                ? Map.of(
-                    "type",
-                    "keyDown",
-                    "key",
-                    key,
-                    "code",
-                    key,
-                    "text",
-                    "\r",
-                    "windowsVirtualKeyCode",
-                    13)
-                : Map.of(
-                    "type",
-                    "keyDown",
-                    "key",
-                    key,
-                    "code",
-                    key,
-                    "windowsVirtualKeyCode",
-                    key.equals("Tab") ? 9 : 27);
-    call("Input.dispatchKeyEvent", down);
-    call("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key));
+  /** Presses keys: characters, or those of {@link Keys}. */
+  public void press(CharSequence keys) {
+    new Actions(driver).sendKeys(keys).perform();
   }
 
   /** The text that was copied last. */
   public String clipboard() {
-    tools.call(
-        null, "Browser.grantPermissions", Map.of("permissions", List.of("clipboardReadWrite")));
+    driver.setPermission("clipboard-read", "granted");
     return evaluate("navigator.clipboard.readText()").asText();
   }
 
   /** Elements for the mouse that the Tab key does not reach, or whose focus cannot be seen. */
   public List<String> withoutKeyboard() {
-    evaluate(
+    run(
         """
         document.querySelectorAll('[data-reached]').forEach(e => delete e.dataset.reached);
         window.isAround = false;
@@ -370,27 +301,20 @@ public final class BrowserTab {
         window.isWatched = true;\
         """);
     for (int i = 0; i < MAX_TABS && !evaluate("window.isAround").asBoolean(); i += TABS) {
-      for (int j = 0; j < TABS; j++) {
-        call("Input.dispatchKeyEvent", TAB);
-      }
+      press(Keys.TAB.toString().repeat(TABS));
     }
-    List<String> missed = new ArrayList<>();
-    evaluate(
-            """
-            [...document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex="0"]')]
-              .filter(e => e.checkVisibility() && !e.disabled && e.tabIndex >= 0 && (e.dataset.reached ?? 'none') === 'none')
-              .map(e => e.outerHTML.slice(0, 200))\
-            """)
-        .forEach(element -> missed.add(element.asText()));
-    return missed;
+    return strings(
+        """
+        [...document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex="0"]')]
+          .filter(e => e.checkVisibility() && !e.disabled && e.tabIndex >= 0 && (e.dataset.reached ?? 'none') === 'none')
+          .map(e => e.outerHTML.slice(0, 200))\
+        """);
   }
 
   public void screenshot(Path file) {
-    JsonNode image =
-        call("Page.captureScreenshot", Map.of("format", "png", "optimizeForSpeed", true));
     try {
       Files.createDirectories(file.getParent());
-      Files.write(file, Base64.getDecoder().decode(image.get("data").asText()));
+      Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -3,58 +3,78 @@ package io.holdfast.test.browser;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.holdfast.test.FreePort;
+import io.holdfast.test.Patience;
 import io.holdfast.test.Programs;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
+import java.io.File;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.extension.ExtensionContext;
+import org.jspecify.annotations.Nullable;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.os.ExecutableFinder;
+import org.openqa.selenium.remote.http.ClientConfig;
 
-/** One browser with one tab for all test classes. JUnit closes it after the last one. */
-public record SharedBrowser(Path folder, Chromium chromium, DevTools tools, BrowserTab tab)
-    implements AutoCloseable {
-  /** Skips the tests if the machine has no Chromium; see {@link Programs#canTest}. */
-  public static SharedBrowser orSkip(ExtensionContext context) {
-    Optional<Path> program = Chromium.find();
-    assumeTrue(Programs.canTest("chromium", program.isPresent()), "no Chromium on the PATH");
-    return get(context, program.orElseThrow());
+/** The installed Chromium, with one tab for all test classes. It ends with this JVM. */
+public final class SharedBrowser {
+  private static @Nullable BrowserTab tab;
+
+  private SharedBrowser() {}
+
+  /** Skips the tests if a program is missing; see {@link Programs#canTest}. */
+  public static synchronized BrowserTab tabOrSkip() {
+    if (tab == null) {
+      File chromium = program("chromium", "chromium", "chromium-browser", "google-chrome");
+      ChromeDriver driver = start(chromium, program("chromium-driver", "chromedriver"));
+      Runtime.getRuntime().addShutdownHook(new Thread(driver::quit));
+      tab = new BrowserTab(driver);
+    }
+    return tab;
   }
 
-  public static SharedBrowser get(ExtensionContext context, Path program) {
-    return context
-        .getRoot()
-        .getStore(ExtensionContext.Namespace.GLOBAL)
-        .getOrComputeIfAbsent(SharedBrowser.class, key -> start(program), SharedBrowser.class);
+  private static File program(String debianPackage, String... names) {
+    Optional<String> path =
+        Stream.of(names).map(new ExecutableFinder()::find).filter(Objects::nonNull).findFirst();
+    assumeTrue(Programs.canTest(debianPackage, path.isPresent()), debianPackage + " is missing");
+    return new File(path.orElseThrow());
   }
 
-  private static SharedBrowser start(Path program) {
-    try {
-      Path folder = Files.createTempDirectory("chromium");
-      Chromium chromium = Chromium.start(program, folder);
-      try {
-        DevTools tools = chromium.connect();
-        return new SharedBrowser(folder, chromium, tools, new BrowserTab(tools));
-      } catch (RuntimeException e) {
-        chromium.close();
-        throw e;
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  @Override
-  public void close() throws IOException {
-    try (chromium) {
-      tools.close();
-    }
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+  /** With both paths, Selenium does not run its manager, which would download programs. */
+  private static ChromeDriver start(File chromium, File chromedriver) {
+    ChromeOptions options = new ChromeOptions().setBinary(chromium);
+    options.addArguments(
+        "--headless",
+        // Containers run the build as root, and without the kernel's name spaces.
+        "--no-sandbox",
+        "--disable-gpu",
+        "--disable-dev-shm-usage",
+        "--hide-scrollbars",
+        // No work for services and extensions, and no requests to other hosts.
+        "--disable-component-update",
+        "--disable-extensions",
+        "--disable-component-extensions-with-background-pages",
+        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+        // Otherwise each load of the page starts a process, which compiles axe again.
+        "--disable-back-forward-cache",
+        "--disable-site-isolation-trials",
+        "--disable-features=RenderDocument,SpareRendererForSitePerProcess",
+        "--lang=en-GB",
+        // Chromium needs no port, and ends when its driver does.
+        "--remote-debugging-pipe");
+    options.setScriptTimeout(Patience.LIMIT).setPageLoadTimeout(Patience.LIMIT);
+    options.setCapability(ChromeOptions.LOGGING_PREFS, Map.of("browser", "SEVERE"));
+    options.setExperimentalOption(
+        "prefs", Map.of("download.default_directory", new File("target").getAbsolutePath()));
+    return new ChromeDriver(
+        new ChromeDriverService.Builder()
+            .usingDriverExecutable(chromedriver)
+            .usingPort(FreePort.on("127.0.0.1"))
+            .withTimeout(Patience.LIMIT)
+            .build(),
+        options,
+        ClientConfig.defaultConfig().readTimeout(Patience.WHOLE_JOB));
   }
 }

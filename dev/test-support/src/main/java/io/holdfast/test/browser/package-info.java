@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Drives a headless Chromium. Its users need Jackson and axe-core on their class path. */
+/** Drives a headless Chromium. Its users need Selenium, Jackson and axe-core. */
 @NullMarked
 package io.holdfast.test.browser;
 
