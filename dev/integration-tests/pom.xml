@@ -127,6 +127,15 @@
       <artifactId>selenium-chrome-driver</artifactId>
       <scope>test</scope>
       <exclusions>
+        <!-- The test kit brings these two, in the versions that users get. -->
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.jetbrains</groupId>
+          <artifactId>annotations</artifactId>
+        </exclusion>
         <!-- Only its remote drivers need this. -->
         <exclusion>
           <groupId>io.opentelemetry</groupId>
