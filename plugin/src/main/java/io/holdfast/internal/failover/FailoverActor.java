@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  *       <em>report</em>: whom they reach, and which shards they host.
  *   <li>The {@link RoutingRule} <em>diverts</em>: C's streams get temporary actors, {@link
  *       StandIns}, on A and B. Requests in flight on a former route are retried.
- *   <li>C returns or is removed. Each shard is <em>unconfirmed</em> until a {@linkplain ShardProbes
- *       probe} gets through to it, and then goes back to Cluster Sharding.
+ *   <li>C returns and reports so, or is removed. Each shard is <em>unconfirmed</em> until a
+ *       {@linkplain ShardProbes probe} gets through to it, and then goes back to Cluster Sharding.
  * </ol>
  */
 final class FailoverActor extends AbstractActorWithTimers {
@@ -120,7 +120,7 @@ final class FailoverActor extends AbstractActorWithTimers {
     updatePeers();
     if (isFailingOver()) {
       RoutingRule.voters(view()).forEach(this::askForReport); // Step 2.
-      if (membership.suspects().isEmpty()) { // Step 4.
+      if (membership.suspects().isEmpty() && rule.decide(view()) != All.UNDECIDED) { // Step 4.
         probes.sendDue(now, id -> region.tell(new ShardRegion.StartEntity(id), getSelf()));
       }
     }
@@ -222,6 +222,9 @@ final class FailoverActor extends AbstractActorWithTimers {
   private void onAsk(Ask ask) {
     updateMembership(System.nanoTime());
     addPeer(ask.from(), getSender());
+    if (localStreams.isCutOff()) {
+      updateRoutes(); // If the report says that this node is back, its streams must know.
+    }
     sendReport(getSender());
   }
 

@@ -42,7 +42,7 @@ record RoutingRule(Resolver resolver, String role) {
 
   /** A decision that is the same for all shards. */
   enum All implements Decision {
-    /** Reports are missing. */
+    /** Reports are missing, or one says that its node is still cut off. */
     UNDECIDED,
     SHARDING,
     /** Like {@link #SHARDING}, but the other side stands in: this one takes no stream back. */
@@ -81,15 +81,18 @@ record RoutingRule(Resolver resolver, String role) {
     if (view.suspects().isEmpty()) {
       return byReports(view); // After a suspicion, until Cluster Sharding delivers again.
     }
-    Set<String> ownSide =
-        view.members().stream()
-            .map(Node::id)
-            .filter(id -> !view.suspects().contains(id))
-            .collect(toSet());
-    if (resolver.keeps(view.members(), ownSide)) {
+    if (resolver.keeps(view.members(), allBut(view, view.suspects()))) {
       return byReports(view);
     }
-    return resolver.keeps(view.members(), view.suspects()) ? All.CUT_OFF : All.SHARDING;
+    return isCutOff(view, view.suspects()) ? All.CUT_OFF : All.SHARDING;
+  }
+
+  private boolean isCutOff(View view, Set<String> suspects) {
+    return resolver.keeps(view.members(), suspects);
+  }
+
+  private static Set<String> allBut(View view, Collection<String> ids) {
+    return view.members().stream().map(Node::id).filter(id -> !ids.contains(id)).collect(toSet());
   }
 
   /**
@@ -132,7 +135,7 @@ record RoutingRule(Resolver resolver, String role) {
         .toList();
   }
 
-  private static Decision byReports(View view) {
+  private Decision byReports(View view) {
     Map<String, String> homes = new HashMap<>();
     List<String> candidates = new ArrayList<>();
     for (String voter : voters(view)) {
@@ -142,6 +145,9 @@ record RoutingRule(Resolver resolver, String role) {
       }
       if (!Collections.disjoint(report.reached(), view.suspects())) {
         return All.SHARDING; // That node goes on using the suspect.
+      }
+      if (isCutOff(view, allBut(view, report.reached()))) {
+        return All.UNDECIDED; // It has returned, but does not know yet, and would refuse requests.
       }
       report.shards().forEach(shard -> homes.putIfAbsent(shard, voter));
       if (report.canStandIn()) {

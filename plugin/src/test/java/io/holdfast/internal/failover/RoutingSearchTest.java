@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Applies the rule on every node of random clusters with dead nodes, partitions, single broken
  * links and nodes of an earlier release. No shard may be served on two nodes, and the side that the
- * resolver keeps must serve all shards. The model has no time: {@code StandInsTest} in the
- * integration tests covers the changes of routes.
+ * resolver keeps must serve all shards. No route may lead to a node that thinks it is cut off. The
+ * model has no time: {@code StandInsTest} in the integration tests covers the changes of routes.
  */
 class RoutingSearchTest {
   private static final int CLUSTERS = 3_000;
@@ -41,6 +41,7 @@ class RoutingSearchTest {
     HOMES_ARE_IGNORED,
     EACH_CALLER_STANDS_IN,
     EARLIER_RELEASES_ARE_IGNORED,
+    CUT_OFF_NODE_GETS_REQUESTS,
     NEVER_STANDS_IN
   }
 
@@ -117,12 +118,15 @@ class RoutingSearchTest {
       return ids().stream().filter(other -> reaches(node, other)).toList();
     }
 
-    Report reportOf(String node) {
+    Report reportOf(String node, String asker) {
+      boolean hidesLoss =
+          bug == Bug.CUT_OFF_NODE_GETS_REQUESTS
+              && reachedBy(asker).containsAll(reachedBy(node));
       List<String> shards =
           homes.keySet().stream().filter(shard -> node.equals(homes.get(shard))).toList();
       return new Report(
           node,
-          bug == Bug.NO_AGREEMENT ? List.of() : reachedBy(node),
+          reachedBy(bug == Bug.NO_AGREEMENT || hidesLoss ? asker : node),
           bug == Bug.HOMES_ARE_IGNORED ? List.of() : shards,
           true,
           bug != Bug.NEVER_STANDS_IN,
@@ -135,7 +139,7 @@ class RoutingSearchTest {
         return All.SHARDING;
       }
       Map<String, Report> reports = new HashMap<>();
-      reached.forEach(other -> reports.put(other, reportOf(other)));
+      reached.forEach(other -> reports.put(other, reportOf(other, node)));
       List<Node> known =
           members.stream()
               .filter(one -> bug != Bug.EVERY_SIDE_STANDS_IN || reached.contains(one.id()))
@@ -150,7 +154,8 @@ class RoutingSearchTest {
               reports);
       RoutingRule rule = new RoutingRule(resolver, "");
       RoutingRule.Decision decision = rule.decide(view);
-      failedOver.put(node, rule.failedOver(view, decision, view.suspects()).orElse(Set.of()));
+      Set<String> before = decision == All.UNDECIDED ? Set.of() : view.suspects();
+      failedOver.put(node, rule.failedOver(view, decision, before).orElse(Set.of()));
       if (bug == Bug.EACH_CALLER_STANDS_IN && decision instanceof Divert divert) {
         return new Divert(divert.homes(), List.of(node));
       }
@@ -181,6 +186,8 @@ class RoutingSearchTest {
             if (mustServe) {
               return described("nobody serves shard " + shard + " for " + caller);
             }
+          } else if (decision instanceof Divert && decisionOf(server) == All.CUT_OFF) {
+            return described(server + " is cut off, and gets the requests of " + caller);
           } else if (!server.equals(servers.computeIfAbsent(shard, added -> server))) {
             return described("two nodes serve shard " + shard);
           }

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorNotFound;
 import org.apache.pekko.actor.Address;
@@ -138,6 +139,34 @@ class StandInsTest {
       appendToAll(c, 8);
       assertThat(lost).allMatch(stream -> hosts(b, stream) || hosts(c, stream));
       assertThat(get(b.store().getStreamVersion(NEW))).isEqualTo(1);
+    }
+  }
+
+  /** A sends few heartbeats, so B and C reach it again seconds before it reaches them. */
+  @Test
+  void streamsReturnOnlyWhenTheirNodeKnowsThatItIsBack() {
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 2, SETTINGS)) {
+      Node b = cluster.node(0);
+      Node c = cluster.node(1);
+      Node a = cluster.addNode("pekko.cluster.failure-detector.heartbeat-interval = 5 s");
+      List.of(a, b, c).forEach(node -> get(node.store().ready()));
+      appendToAll(b, 1);
+      String lost = STREAMS.stream().filter(stream -> hosts(a, stream)).findFirst().orElseThrow();
+      var detector = Cluster.get(a.system()).failureDetector();
+      await().until(() -> detector.isMonitoring(address(b)) && detector.isMonitoring(address(c)));
+
+      link(a, List.of(b, c), false);
+      AtomicLong version = new AtomicLong(get(append(b, lost)));
+      await().until(() -> !detector.isAvailable(address(b)) && !detector.isAvailable(address(c)));
+      assertThat(failure(append(a, lost), UnavailableException.class))
+          .hasMessageContaining("use another node");
+
+      link(a, List.of(b, c), true);
+      await()
+          .until(() -> {
+            assertThat(get(append(b, lost))).isEqualTo(version.incrementAndGet());
+            return !hasStandIns(b) && !hasStandIns(c);
+          });
     }
   }
 
