@@ -9,6 +9,7 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.UnsettledStream;
 import io.holdfast.internal.journal.DowningCheck;
 import io.holdfast.internal.journal.JournalParts;
+import io.holdfast.internal.journal.JournalSetup;
 import io.holdfast.internal.journal.Maintenance;
 import io.holdfast.internal.journal.MisconfiguredPlugin;
 import io.holdfast.internal.journal.OwnerRequest;

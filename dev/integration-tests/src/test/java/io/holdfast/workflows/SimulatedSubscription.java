@@ -6,10 +6,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DiscardMeaning;
-import io.holdfast.eventstore.subscription.PositionLog;
-import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.subscription.handler.PositionLog;
+import io.holdfast.internal.subscription.handler.UnhandledEvents;
 import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.common.StageFailures;
 import io.holdfast.workflows.SimulatedStore.Bug;

@@ -23,6 +23,8 @@ import io.holdfast.internal.cassandra.SubjectKeyStorage;
 import io.holdfast.internal.eventstore.ImportedJson;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
+import io.holdfast.internal.subscription.handler.ManagerHandler;
+import io.holdfast.internal.subscription.handler.PositionLog;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +34,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
@@ -255,10 +259,25 @@ class CommandsTest {
 
   @Test
   void skipsTheEventsOfASubscriptionThatRefusesThatOnlyByForce() throws Exception {
+    PositionLog noLog =
+        new PositionLog() {
+          @Override
+          public CompletionStage<?> save(Position position) {
+            return CompletableFuture.completedFuture(position);
+          }
+
+          @Override
+          public CompletionStage<Optional<Resumption>> resume(Restart restart) {
+            return CompletableFuture.completedFuture(Optional.empty());
+          }
+        };
+    ManagerHandler manager =
+        new ManagerHandler(
+            CompletableFuture::completedFuture,
+            noLog,
+            (_, _, _, _) -> CompletableFuture.completedFuture(Optional.empty()));
     DurableSubscription strict =
-        DurableSubscription.named("strict")
-            .refuseSkipping()
-            .start(node.store(), CompletableFuture::completedFuture);
+        DurableSubscription.named("strict").startInBatches(node.store(), 10, manager);
     get(strict.started());
     Result refused = tool.run("subscriptions", "reset", "strict", "--to", "now", "--yes");
     Result forced = tool.run("subscriptions", "reset", "strict", "--to", "now", "--yes", "--force");

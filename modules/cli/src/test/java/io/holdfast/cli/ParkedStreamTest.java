@@ -11,6 +11,7 @@ import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.ParkEventException;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,7 @@ class ParkedStreamTest {
           .contains("will run onRefused", "--never-mind");
       tool.run(
           "parked", "drop", "Trips.process", "--stream=Trip|1", "--event=1", "--never-mind", "-y");
-      assertThat(get(trips.discardMeaningOf("Trip|1", 1))).contains(DiscardMeaning.NEVER_MIND);
+      assertThat(get(SubscriptionProbes.of(trips).discardMeaningOf("Trip|1", 1))).contains(DiscardMeaning.NEVER_MIND);
       await().until(() -> get(trips.parked()).isEmpty());
       assertThat(handled).containsExactly(2L, 3L);
 

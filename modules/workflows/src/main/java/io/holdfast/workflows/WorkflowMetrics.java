@@ -3,7 +3,7 @@ package io.holdfast.workflows;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.eventstore.subscription.UnhandledEvents;
+import io.holdfast.internal.subscription.handler.UnhandledEvents;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

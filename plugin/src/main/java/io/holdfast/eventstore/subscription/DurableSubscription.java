@@ -17,15 +17,10 @@ import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
-import io.holdfast.internal.subscription.operations.NeededStreams;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * A named consumer of the feed of all events that stores its position in Cassandra. The
@@ -38,7 +33,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * only with {@link FailurePolicy#parkEvent} may parked events be handled later. With a {@link
  * TransactionalFeedHandler}, each event takes effect exactly once.
  *
- * <p>All methods but {@link #stop} and {@link #runsHere} act on the whole subscription, can be
+ * <p>All methods but {@link #stop} act on the whole subscription, can be
  * called on any node, and have effects that survive restarts. Instances notice a change within
  * {@code holdfast.subscription.poll-interval}, after their handler has finished its current event.
  *
@@ -48,8 +43,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * UnknownOutcomeException} if a change may have been made: in that case, retry it. Thread-safe; no
  * method blocks.
  */
-public final class DurableSubscription {
-  private final SubscriptionControl control;
+public sealed class DurableSubscription permits ProbedSubscription {
+  final SubscriptionControl control;
 
   DurableSubscription(SubscriptionControl control) {
     this.control = control;
@@ -98,29 +93,6 @@ public final class DurableSubscription {
     named(to);
     return SubscriptionRegistry.get(Destination.systemOf(store), store)
         .retire(from, /* ledger= */ Optional.empty(), names -> names.rename(from, to));
-  }
-
-  /**
-   * Finds the subscriptions that would miss events if some streams were deleted now: those with an
-   * unhandled or a parked event there. It reads the feed after the stored offset of each
-   * subscription, also of a paused or stopped one. If that fails, it logs why, and the subscription
-   * counts for all streams that its filter selects.
-   *
-   * <p>If a handler stores its own offsets, as a read model in SQL does, the last report of each
-   * instance counts. So a rebuild or a restore of its database shows only after an instance has run
-   * and noticed it.
-   *
-   * @return the names in alphabetical order, by the id of each stream that has any. Fails with
-   *     {@link UnavailableException} if the subscriptions cannot be listed
-   * @throws IllegalArgumentException if the store is in memory
-   */
-  public static CompletionStage<Map<String, Set<String>>> needing(
-      ActorSystem<?> system, EventStore store, Collection<String> streamIds) {
-    if (store.config().isEmpty()) {
-      throw new IllegalArgumentException(
-          "a store in memory has no stored subscriptions; use a store on Cassandra");
-    }
-    return NeededStreams.find(system, store.config(), Set.copyOf(streamIds));
   }
 
   /** The name under which the position is stored. */
@@ -252,32 +224,6 @@ public final class DurableSubscription {
     return control.awaitCaughtUp(requireNonNull(timeout, "timeout"));
   }
 
-  /**
-   * Waits until each event that was stored before the call is handled, or is among the {@link
-   * #unhandled} ones, and returns those. Unlike {@link #awaitCaughtUp}, it waits neither for the
-   * retries of a failing event nor for erasures.
-   *
-   * @param timeout up to a day, from when the subscription has started
-   * @return fails with a {@link NotHandledException} after the timeout
-   */
-  public CompletionStage<List<UnhandledEvents>> awaitPassed(Duration timeout) {
-    return control.awaitPassed(requireNonNull(timeout, "timeout"));
-  }
-
-  /** The {@link #parked} events and those that are set aside to be retried, grouped by stream. */
-  public CompletionStage<List<UnhandledEvents>> unhandled() {
-    return control.unhandled();
-  }
-
-  /**
-   * Whether this node runs an instance now, even if it is paused. Use it to run work on the same
-   * node as the instance. It is not a lock: a node that is cut off may not know that the instance
-   * has moved. Makes no request.
-   */
-  public boolean runsHere(int instance) {
-    return control.runsHere(instance);
-  }
-
   /** Pauses all instances until {@link #resume} is called. A second call has no further effect. */
   public CompletionStage<Void> pause() {
     return control.setPaused(true);
@@ -319,14 +265,13 @@ public final class DurableSubscription {
    * event stays parked until its instance reaches it again. Fails with {@link RejectedException}
    * while the number of instances changes, or if a {@link TransactionalFeedHandler} stores the
    * offset: change the offset there instead, while the subscription is paused. It is also rejected
-   * if it might skip events, and the subscription {@linkplain
-   * DurableSubscriptionBuilder#refuseSkipping refuses that}.
+   * if it might skip events of a process manager.
    */
   public CompletionStage<Void> reset(FeedOffset to) {
     return control.reset(requireNonNull(to, "to"));
   }
 
-  /** Like {@link #reset}, even if the subscription refuses to skip events. */
+  /** Like {@link #reset}, even if a process manager then misses events. */
   public CompletionStage<Void> forceReset(FeedOffset to) {
     return control.forceReset(requireNonNull(to, "to"));
   }
@@ -397,13 +342,5 @@ public final class DurableSubscription {
   public CompletionStage<Void> discardParkedAs(ParkedEvent event, DiscardMeaning meaning) {
     return control.discardParked(
         requireNonNull(event, "event"), requireNonNull(meaning, "meaning"));
-  }
-
-  /**
-   * The meaning with which an event was last discarded. Empty if it was not discarded, or if a
-   * release that stores no meanings has discarded it.
-   */
-  public CompletionStage<Optional<DiscardMeaning>> discardMeaningOf(String streamId, long version) {
-    return control.discardMeaningOf(requireNonNull(streamId, "streamId"), version);
   }
 }

@@ -42,10 +42,7 @@ public final class DurableSubscriptionBuilder {
   private FailurePolicy policy = FailurePolicy.retryForever();
   private Optional<Duration> handlerTimeout = Optional.empty();
   private Optional<ErasureHandling.Callback> onErased = Optional.empty();
-  private Optional<PositionLog> positionLog = Optional.empty();
-  private Optional<DeferredEvents> deferredEvents = Optional.empty();
   private Optional<Integer> checkpointEvents = Optional.empty();
-  private boolean refusesSkipping;
   private boolean allowsQuickTakeover;
   private boolean erasesInTransactions;
   private boolean skipsEarlierErasures;
@@ -109,16 +106,6 @@ public final class DurableSubscriptionBuilder {
   }
 
   /**
-   * Refuses every reset except one to {@link FeedOffset#beginning} or {@link
-   * FeedOffset#streamsFirst}, unless it is {@linkplain DurableSubscription#forceReset forced}. The
-   * command-line tool obeys this, too.
-   */
-  public DurableSubscriptionBuilder refuseSkipping() {
-    refusesSkipping = true;
-    return this;
-  }
-
-  /**
    * Moves the instances of an unreachable node to other nodes within seconds, as soon as its
    * streams fail over. Otherwise they wait until the cluster has removed that node.
    *
@@ -131,25 +118,6 @@ public final class DurableSubscriptionBuilder {
    */
   public DurableSubscriptionBuilder allowQuickTakeover() {
     allowsQuickTakeover = true;
-    return this;
-  }
-
-  /**
-   * Saves the positions of the instances in a log, which decides where they resume after a reset.
-   * Starting the subscription throws an {@link IllegalStateException} if its handler has
-   * transactions.
-   */
-  public DurableSubscriptionBuilder positionLog(PositionLog log) {
-    positionLog = Optional.of(requireNonNull(log, "log"));
-    return this;
-  }
-
-  /**
-   * Makes {@code awaitHandled} also wait for the events that the handler has deferred. It has no
-   * effect on {@code awaitCaughtUp}, {@code awaitPassed} and the status.
-   */
-  public DurableSubscriptionBuilder deferredEvents(DeferredEvents events) {
-    deferredEvents = Optional.of(requireNonNull(events, "events"));
     return this;
   }
 
@@ -368,11 +336,6 @@ public final class DurableSubscriptionBuilder {
   private DurableSubscription launch(EventStore store, EventHandling handling) {
     ActorSystem<?> system = Destination.systemOf(store);
     boolean hasTransactions = handling.transactional().isPresent();
-    if (positionLog.isPresent() && hasTransactions) {
-      throw new IllegalStateException(
-          "subscription '%s': a handler with transactions stores its own offsets; leave out positionLog"
-              .formatted(name));
-    }
     onErased.ifPresent(any -> requireFittingCallback(hasTransactions));
     Optional<ErasureHandling> erasures =
         ErasingHandler.callbacks(handling.handler(), onErased)
@@ -390,11 +353,8 @@ public final class DurableSubscriptionBuilder {
             named,
             configured,
             store,
-            refusesSkipping,
             allowsQuickTakeover || hasTransactions,
-            positionLog,
-            deferredEvents,
             checkpointEvents);
-    return new DurableSubscription(SubscriptionControl.start(system, consumer, from));
+    return new ProbedSubscription(SubscriptionControl.start(system, consumer, from));
   }
 }

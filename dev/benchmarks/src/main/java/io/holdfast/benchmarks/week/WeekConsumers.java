@@ -9,6 +9,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.Workflows;
 import java.time.Duration;
@@ -113,7 +114,7 @@ final class WeekConsumers {
     List<String> running = new ArrayList<>();
     for (DurableSubscription subscription : all) {
       for (int i = 0; i < QUICK_INSTANCES; i++) {
-        if (subscription.runsHere(i)) {
+        if (SubscriptionProbes.of(subscription).runsHere(i)) {
           running.add(subscription.name() + "/" + i);
         }
       }

@@ -8,7 +8,7 @@ import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
 import io.holdfast.chaos.history.Result;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.journal.JournalSetup;
+import io.holdfast.internal.journal.JournalSetup;
 import io.holdfast.query.HoldfastReadJournal;
 import java.io.BufferedReader;
 import java.io.IOException;

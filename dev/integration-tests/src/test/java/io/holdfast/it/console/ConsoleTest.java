@@ -30,6 +30,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.query.ToolSystems;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.internal.subscriptionstore.CassandraSubscriptions;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.it.fixtures.CqlGate;
@@ -398,7 +399,7 @@ class ConsoleTest {
               .POST(HttpRequest.BodyPublishers.ofString(two));
       assertThat(send(drop).body()).contains("\"discarded\":2");
     }
-    assertThat(get(many.discardMeaningOf("Bad|1", 7))).contains(DiscardMeaning.NEVER_MIND);
+    assertThat(get(SubscriptionProbes.of(many).discardMeaningOf("Bad|1", 7))).contains(DiscardMeaning.NEVER_MIND);
     assertThat(read(console, "/subscriptions/many/parked"))
         .contains("\"total\":1000")
         .doesNotContain("atLeast");

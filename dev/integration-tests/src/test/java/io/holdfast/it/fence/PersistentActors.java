@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.fence;
 
+import io.holdfast.internal.journal.JournalSetup;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.fixtures.TextActor;
-import io.holdfast.journal.JournalSetup;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.InstantSource;
 import java.util.List;

@@ -5,13 +5,13 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.journal.JournalSetup;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlGate.Side;
 import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Leftovers;
 import io.holdfast.it.fixtures.StoredOwner;
-import io.holdfast.journal.JournalSetup;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.test.OwnThread;
 import io.holdfast.testkit.CassandraExtension;

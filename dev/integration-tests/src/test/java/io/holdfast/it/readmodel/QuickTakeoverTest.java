@@ -14,6 +14,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.internal.subscription.control.Placements;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.readmodel.Booking.Booked;
@@ -252,10 +253,10 @@ class QuickTakeoverTest {
     await()
         .until(() ->
             managers.stream()
-                .filter(name -> workflows.subscription(name).runsHere(0))
+                .filter(name -> SubscriptionProbes.of(workflows.subscription(name)).runsHere(0))
                 .toList()
                 .equals(List.of(managers.get(1))));
-    await().until(() -> IntStream.range(0, 4).filter(readModel::runsHere).count() <= 2);
+    await().until(() -> IntStream.range(0, 4).filter(SubscriptionProbes.of(readModel)::runsHere).count() <= 2);
   }
 
   private void phase(String title) {

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
 import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestCluster.Node;
@@ -52,7 +53,7 @@ class UnreachableNodeTest {
   private record Everywhere(List<DurableSubscription> byNode) {
     List<Long> counts() {
       return byNode.stream()
-          .map(one -> IntStream.range(0, INSTANCES).filter(one::runsHere).count())
+          .map(one -> IntStream.range(0, INSTANCES).filter(SubscriptionProbes.of(one)::runsHere).count())
           .toList();
     }
 

@@ -10,6 +10,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestConfig;
@@ -276,7 +277,7 @@ class MixedReleasesTest {
       get(first.subscription(NAME).rescale(4));
       await()
           .until(
-              () -> IntStream.range(0, 4).filter(first.subscription(NAME)::runsHere).count() == 2);
+              () -> IntStream.range(0, 4).filter(SubscriptionProbes.of(first.subscription(NAME))::runsHere).count() == 2);
       order("beside", 100);
       letWait("heldBeside", first);
 
@@ -340,7 +341,7 @@ class MixedReleasesTest {
     Workflows first = Bank.run(store, /* isFeeBroken= */ false);
     DurableSubscription subscription = first.subscription("Bank");
     get(subscription.rescale(4));
-    await().until(() -> IntStream.range(0, 4).filter(subscription::runsHere).count() == 2);
+    await().until(() -> IntStream.range(0, 4).filter(SubscriptionProbes.of(subscription)::runsHere).count() == 2);
     awaitMoreTransfers();
 
     assertThat(old.ask("stop")).isEqualTo("stop");

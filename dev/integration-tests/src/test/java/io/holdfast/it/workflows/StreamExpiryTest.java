@@ -19,6 +19,7 @@ import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.LoggedWarnings;
@@ -189,14 +190,14 @@ class StreamExpiryTest {
                 .started());
     append("Ticket|parked", 10);
     append("Ticket|done", 10);
-    await(billing.awaitPassed(Patience.LIMIT));
+    await(SubscriptionProbes.of(billing).awaitPassed(Patience.LIMIT));
     await(billing.stop());
     append("Ticket|unread", 10, 10, 10);
     await(store.append(AppendEventInput.of("Ticket|other", "Viewed", "text")));
     append("Ticket|recent", 0);
     List<String> ids = List.of("Ticket|parked", "Ticket|unread", "Ticket|done", "Ticket|other");
 
-    assertThat(await(DurableSubscription.needing(cluster.node(0).system(), store, ids)))
+    assertThat(await(SubscriptionProbes.needing(store, ids)))
         .containsOnly(
             entry("Ticket|parked", Set.of("billing")), entry("Ticket|unread", Set.of("billing")));
     StreamExpiry tickets = expiry(store).deletingIdle("Ticket", WEEK);

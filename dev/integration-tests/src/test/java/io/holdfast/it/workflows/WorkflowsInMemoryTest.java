@@ -11,6 +11,7 @@ import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -74,7 +75,7 @@ class WorkflowsInMemoryTest extends WorkflowsContract {
                 events ->
                     append.apply(events.size()).thenRun(() -> handled.addAndGet(events.size())));
     try {
-      assertThat(get(subscription.awaitPassed(Patience.LIMIT))).isEmpty();
+      assertThat(get(SubscriptionProbes.of(subscription).awaitPassed(Patience.LIMIT))).isEmpty();
       assertThat(handled).hasValueGreaterThanOrEqualTo(11_000);
     } finally {
       get(subscription.stop());

@@ -11,10 +11,10 @@ import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.cli.subscription.Operations;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.ReadOnlyUse;
 import io.holdfast.internal.eventstore.ReadOnlyStore;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.workflows.expiry.ExpiryFinding;
 import io.holdfast.workflows.expiry.ExpiryFinding.Deletion;
@@ -89,7 +89,7 @@ final class ExpiryPlan {
       // A stream may have got events between the scan's look at the subscriptions and its read.
       List<String> ids = deletions.stream().map(Deletion::streamId).toList();
       Map<String, Set<String>> needed =
-          Operations.get(DurableSubscription.needing(Adapter.toTyped(system), store, ids));
+          Operations.get(SubscriptionProbes.needing(store, ids));
       deletions.removeIf(deletion -> needed.containsKey(deletion.streamId()));
       needed.forEach((id, names) -> spare(new Spared(id, names)));
     } finally {

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.test.Patience;
 import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.WorkflowEvent;
@@ -75,7 +76,7 @@ record KeptDrops(KeptScene scene) implements KeptPart {
       DurableSubscription manager = get(workflows.subscription(PAYING.name()).started());
       get(store.streams("Wire", Wired.class).append(scene.commit(), new Wired()));
       await().until(() -> get(manager.parked()).size() == 1);
-      get(manager.awaitPassed(Patience.LIMIT));
+      get(SubscriptionProbes.of(manager).awaitPassed(Patience.LIMIT));
       get(workflows.stop());
       get(manager.discardParked(get(manager.parked()).getFirst()));
     }

@@ -22,6 +22,7 @@ import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.test.TcpRelay;
@@ -114,7 +115,7 @@ final class KeptIncidents {
     DurableSubscription invoices = subscribe(node, "Invoice", version -> version != 2);
     await().until(() -> get(invoices.status()).instances().get(0).attempts() > 0);
     assertDone(tool.run("subscriptions", "skip", "Invoice", "-y"));
-    get(invoices.awaitPassed(Patience.LIMIT));
+    get(SubscriptionProbes.of(invoices).awaitPassed(Patience.LIMIT));
     get(invoices.stop());
   }
 
@@ -173,7 +174,7 @@ final class KeptIncidents {
     List<Long> handled = new CopyOnWriteArrayList<>();
     DurableSubscription invoices = subscribe(node, "Invoice", handled::add);
     node.append("Invoice|1", 1);
-    get(invoices.awaitPassed(Patience.LIMIT));
+    get(SubscriptionProbes.of(invoices).awaitPassed(Patience.LIMIT));
     assertThat(get(invoices.parked())).extracting(ParkedEvent::version).containsExactly(2L, 3L);
     assertThat(handled).isEmpty();
 

@@ -22,6 +22,7 @@ import io.holdfast.eventstore.subscription.SubscriptionStatus;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import io.holdfast.test.Patience;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,7 @@ record KeptReadModels(KeptScene scene) implements KeptPart {
       get(node.store().append(AppendEventInput.of("Couple|1", "Pair", Map.of())));
       DurableSubscription couples =
           followCouples(node, item -> item.last() ? completedFuture(true) : parked());
-      get(couples.awaitPassed(Patience.LIMIT));
+      get(SubscriptionProbes.of(couples).awaitPassed(Patience.LIMIT));
     }
   }
 
@@ -92,7 +93,7 @@ record KeptReadModels(KeptScene scene) implements KeptPart {
               default -> completedFuture(true);
             };
     DurableSubscription former = get(followParcels(node, "former-parcels", faulty));
-    get(former.awaitPassed(Patience.LIMIT));
+    get(SubscriptionProbes.of(former).awaitPassed(Patience.LIMIT));
     get(former.rescale(2));
     get(former.stop());
     get(DurableSubscription.rename(node.store(), "former-parcels", "parcels"));
@@ -114,7 +115,7 @@ record KeptReadModels(KeptScene scene) implements KeptPart {
     database.parks = true;
     DurableSubscription wallets = followWallets(node, database);
     await().until(() -> get(wallets.parked()).size() == WALLETS.size());
-    get(wallets.awaitPassed(Patience.LIMIT));
+    get(SubscriptionProbes.of(wallets).awaitPassed(Patience.LIMIT));
     database.parks = false;
     get(wallets.replayParked(List.of(parkedIn(wallets, WALLETS.get(0)))));
     String backup = database.offset.orElseThrow();
@@ -162,7 +163,7 @@ record KeptReadModels(KeptScene scene) implements KeptPart {
     node.append("Parcel|parked", 1);
     get(parcels.resume());
     await().until(() -> handled.contains("Parcel|retried 1"));
-    get(parcels.awaitPassed(Patience.LIMIT));
+    get(SubscriptionProbes.of(parcels).awaitPassed(Patience.LIMIT));
     assertThat(handled).containsExactly("Parcel|retried 1");
     get(parcels.replayParked());
     assertThat(handled)

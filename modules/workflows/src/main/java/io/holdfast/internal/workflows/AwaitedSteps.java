@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.eventstore.subscription.DeferredEvents;
+import io.holdfast.internal.subscription.handler.DeferredEvents;
 import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.common.Loop;
 import io.holdfast.internal.workflows.common.Reads;

@@ -8,9 +8,10 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
+import io.holdfast.internal.subscription.handler.UnhandledEvents;
 import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.common.StageFailures;
 import io.holdfast.internal.workflows.common.WarningSummary;
@@ -42,6 +43,8 @@ final class NodeHost implements Host {
   /** Its handler may be called before its start has returned. */
   final CompletableFuture<DurableSubscription> subscription = new CompletableFuture<>();
 
+  private final CompletableFuture<SubscriptionProbes> probes =
+      subscription.thenApply(SubscriptionProbes::of);
   private final ActorSystem<?> system;
   private final EventStore store;
   private final String name;
@@ -92,13 +95,13 @@ final class NodeHost implements Host {
 
   @Override
   public CompletionStage<List<UnhandledEvents>> unhandled() {
-    return subscription.thenCompose(DurableSubscription::unhandled);
+    return probes.thenCompose(SubscriptionProbes::unhandled);
   }
 
   @Override
   public CompletionStage<List<UnhandledEvents>> awaitPassed() {
     return nextCheck
-        .thenCompose(due -> subscription)
+        .thenCompose(due -> probes)
         .thenCompose(started -> {
           int doublings = Math.min(failedChecks.get(), MAX_TIMEOUT_DOUBLINGS);
           nextCheck = after(doublings == 0 ? MIN_CHECK_INTERVAL : OUTAGE_BACKOFF);
@@ -117,12 +120,12 @@ final class NodeHost implements Host {
 
   @Override
   public CompletionStage<Optional<DiscardMeaning>> discardMeaningOf(String streamId, long version) {
-    return subscription.thenCompose(started -> started.discardMeaningOf(streamId, version));
+    return probes.thenCompose(started -> started.discardMeaningOf(streamId, version));
   }
 
   @Override
   public boolean firesDeadlines() {
-    return !isStopped && subscription.thenApply(started -> started.runsHere(0)).getNow(false);
+    return !isStopped && probes.thenApply(started -> started.runsHere(0)).getNow(false);
   }
 
   @Override

@@ -7,8 +7,10 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.eventstore.subscription.FeedBatchHandler;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.eventstore.ManagerViews;
+import io.holdfast.internal.subscription.handler.ManagerHandler;
 import io.holdfast.internal.workflows.process.Definition;
 import io.holdfast.internal.workflows.process.Routing;
 import io.holdfast.internal.workflows.process.Targets;
@@ -83,25 +85,22 @@ public final class RunningManager {
     Dispatch dispatch = new Dispatch(engine, deadlines.wheel, host);
     Positions positions = new Positions(engine, deadlines.wheel, host, firstStart);
     TypedStreams<Object> processes = engine.routing.processes();
+    FeedBatchHandler handler =
+        events ->
+            dispatch
+                .handle(events)
+                .thenRun(() -> positions.passed(events))
+                .whenComplete((done, failure) -> onCallEnded.run());
+    AwaitedSteps awaited = new AwaitedSteps(definition, inspection, host, () -> status().waitsFor());
     DurableSubscription started =
         DurableSubscription.named(processes.entityType())
             .filter(engine.routing.filter())
             .from(definition.from().orElse(FeedOffset.beginning()))
             .onFailure(FailurePolicy.parkStream())
-            .refuseSkipping()
             .keepsNoPersonalData()
             .allowQuickTakeover()
-            .positionLog(positions)
-            .deferredEvents(
-                new AwaitedSteps(definition, inspection, host, () -> status().waitsFor()))
             .startInBatches(
-                processes.store(),
-                MAX_BATCH,
-                events ->
-                    dispatch
-                        .handle(events)
-                        .thenRun(() -> positions.passed(events))
-                        .whenComplete((done, failure) -> onCallEnded.run()));
+                processes.store(), MAX_BATCH, new ManagerHandler(handler, positions, awaited));
     subscription = started;
     host.subscription.complete(started);
     deadlines.start();

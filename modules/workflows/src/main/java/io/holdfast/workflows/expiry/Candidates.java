@@ -3,7 +3,7 @@ package io.holdfast.workflows.expiry;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ListedStream;
-import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +42,7 @@ record Candidates(ActorSystem<?> system, EventStore store, Optional<IdleRule> id
   private CompletionStage<List<Id>> judge(List<ListedStream> group) {
     List<String> ids =
         group.stream().filter(this::isCandidate).map(ListedStream::streamId).toList();
-    return DurableSubscription.needing(system, store, ids)
+    return SubscriptionProbes.needing(store, ids)
         .thenApply(needed ->
             group.stream()
                 .map(

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
-import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
@@ -13,6 +12,7 @@ import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.offset.PassedOffsets;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.EventsAhead;
+import io.holdfast.internal.subscription.handler.UnhandledEvents;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.RangeReads;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;

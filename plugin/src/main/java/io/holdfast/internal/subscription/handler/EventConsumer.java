@@ -2,8 +2,6 @@
 package io.holdfast.internal.subscription.handler;
 
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.subscription.DeferredEvents;
-import io.holdfast.eventstore.subscription.PositionLog;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import java.util.Optional;
@@ -14,12 +12,7 @@ import java.util.Optional;
  *
  * @param instances the number of parallel workers at the first start; later, the stored number
  *     counts
- * @param refusesSkipping whether a reset that might skip events must be forced
  * @param allowsQuickTakeover whether an instance may move while its former node may still run it
- * @param positionLog keeps the instances' positions outside the subscription, for a handler that
- *     must not get old events again after a reset, such as a process manager
- * @param deferredEvents the events that the handler has stored to finish them later. {@code
- *     awaitHandled} waits for them, too
  * @param checkpointEvents overrides the node's setting {@code checkpoint-events}
  */
 public record EventConsumer(
@@ -28,10 +21,7 @@ public record EventConsumer(
     FeedFilter filter,
     EventHandling handling,
     EventStore store,
-    boolean refusesSkipping,
     boolean allowsQuickTakeover,
-    Optional<PositionLog> positionLog,
-    Optional<DeferredEvents> deferredEvents,
     Optional<Integer> checkpointEvents) {
   public EventConsumer(
       String name, int instances, FeedFilter filter, EventHandling handling, EventStore store) {
@@ -41,11 +31,25 @@ public record EventConsumer(
         filter,
         handling,
         store,
-        /* refusesSkipping= */ false,
         /* allowsQuickTakeover= */ false,
-        /* positionLog= */ Optional.empty(),
-        /* deferredEvents= */ Optional.empty(),
         /* checkpointEvents= */ Optional.empty());
+  }
+
+  /** Whether a reset that might skip events must be forced. */
+  public boolean refusesSkipping() {
+    return manager().isPresent();
+  }
+
+  public Optional<PositionLog> positionLog() {
+    return manager().map(ManagerHandler::positions);
+  }
+
+  public Optional<DeferredEvents> deferredEvents() {
+    return manager().map(ManagerHandler::deferred);
+  }
+
+  private Optional<ManagerHandler> manager() {
+    return handling.handler() instanceof ManagerHandler it ? Optional.of(it) : Optional.empty();
   }
 
   /**

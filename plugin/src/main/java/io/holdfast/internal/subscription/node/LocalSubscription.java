@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.subscription.PositionLog;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.async.Clocks;
@@ -17,6 +16,7 @@ import io.holdfast.internal.subscription.builds.KnownDefinition;
 import io.holdfast.internal.subscription.builds.Selection;
 import io.holdfast.internal.subscription.handler.EventConsumer;
 import io.holdfast.internal.subscription.handler.EventHandling;
+import io.holdfast.internal.subscription.handler.PositionLog;
 import io.holdfast.internal.subscription.reading.FeedReader;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.Retirement.RetiredException;

@@ -55,7 +55,7 @@ public final class NeededStreams {
     this.streamIds = streamIds;
   }
 
-  /** See {@code DurableSubscription.needing}. */
+  /** See {@code SubscriptionProbes.needing}. */
   public static CompletionStage<Map<String, Set<String>>> find(
       ClassicActorSystemProvider system, String path, Set<String> streamIds) {
     return streamIds.isEmpty()

@@ -116,10 +116,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
                 .with(history.policy, threads)
                 .of(ModelLog.Wanted.class),
             history.log.store(machine, isNewBuild),
-            /* refusesSkipping= */ false,
             takesOverQuickly || history.bug == PlantedBug.TAKES_OVER_ANY_HANDLER,
-            /* positionLog= */ Optional.empty(),
-            /* deferredEvents= */ Optional.empty(),
             history.checkpointEvents.filter(any -> history.bug != PlantedBug.IGNORES_OWN_BOUND));
     this.local =
         new LocalSubscription(

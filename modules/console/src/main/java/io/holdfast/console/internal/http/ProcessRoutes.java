@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.eventstore.ManagerViews;
 import io.holdfast.internal.eventstore.ReadOnlyStore;
-import io.holdfast.workflows.ProcessReader;
+import io.holdfast.internal.workflows.ProcessReader;
 import io.holdfast.workflows.WaitingEvent;
 import java.time.Instant;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.holdfast.internal.query.PersistenceIdListings;
 import io.holdfast.internal.query.QuerySettings;
 import io.holdfast.internal.query.SettledEvents;
 import io.holdfast.internal.settings.Section;
-import io.holdfast.workflows.ProcessReader;
+import io.holdfast.internal.workflows.ProcessReader;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.holdfast.internal.workflows.common;
 
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DiscardMeaning;
-import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.subscription.control.SubscriptionProbes;
+import io.holdfast.internal.subscription.handler.UnhandledEvents;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,16 +29,16 @@ public interface Host {
   /** Reads the events after an offset, and completes with the offset after them. */
   CompletionStage<FeedOffset> scan(FeedFilter filter, FeedOffset from, Visitor visitor);
 
-  /** See {@link DurableSubscription#unhandled}. */
+  /** See {@link SubscriptionProbes#unhandled}. */
   CompletionStage<List<UnhandledEvents>> unhandled();
 
-  /** See {@link DurableSubscription#awaitPassed}. */
+  /** See {@link SubscriptionProbes#awaitPassed}. */
   CompletionStage<List<UnhandledEvents>> awaitPassed();
 
   /** Whether an event is handled or discarded. False also if that is not known. */
   CompletionStage<Boolean> isHandled(String streamId, long version);
 
-  /** See {@link DurableSubscription#discardMeaningOf}. */
+  /** See {@link SubscriptionProbes#discardMeaningOf}. */
   CompletionStage<Optional<DiscardMeaning>> discardMeaningOf(String streamId, long version);
 
   /** Whether this node is the one that fires the manager's deadlines. */

@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.FeedEvent;
-import io.holdfast.eventstore.subscription.PositionLog;
-import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.subscription.handler.PositionLog;
+import io.holdfast.internal.subscription.handler.UnhandledEvents;
 import io.holdfast.internal.workflows.Engine;
 import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.common.Loop;

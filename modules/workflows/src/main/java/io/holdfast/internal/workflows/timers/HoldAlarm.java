@@ -2,7 +2,7 @@
 package io.holdfast.internal.workflows.timers;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.eventstore.subscription.UnhandledEvents;
+import io.holdfast.internal.subscription.handler.UnhandledEvents;
 import io.holdfast.internal.workflows.common.StageFailures;
 import io.holdfast.internal.workflows.common.WarningSummary;
 import java.util.ArrayList;

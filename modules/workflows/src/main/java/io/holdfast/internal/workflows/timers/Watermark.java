@@ -3,7 +3,7 @@ package io.holdfast.internal.workflows.timers;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.eventstore.subscription.UnhandledEvents;
+import io.holdfast.internal.subscription.handler.UnhandledEvents;
 import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.common.Loop;
 import io.holdfast.internal.workflows.common.StageFailures;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.eventstore.subscription;
+package io.holdfast.internal.subscription.handler;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -7,10 +7,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The events that a handler has stored to finish them later, as a process manager does. The
- * subscription moves past them, but {@link DurableSubscription#awaitHandled} waits for them.
+ * subscription moves past them, but {@code awaitHandled} waits for them.
  * Implementations must be thread-safe and must not block.
- *
- * @see DurableSubscriptionBuilder#deferredEvents
  */
 @FunctionalInterface
 public interface DeferredEvents {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.workflows;
+package io.holdfast.internal.workflows;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -19,6 +19,9 @@ import io.holdfast.internal.workflows.queue.WaitReasons;
 import io.holdfast.internal.workflows.sending.Refusals;
 import io.holdfast.internal.workflows.timers.Attempts;
 import io.holdfast.internal.workflows.timers.TimingWheel;
+import io.holdfast.workflows.ProcessManager;
+import io.holdfast.workflows.WaitingEvent;
+import io.holdfast.workflows.WorkflowEvent;
 import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
 import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
 import java.time.Instant;
@@ -37,7 +40,7 @@ import java.util.stream.Stream;
 /**
  * Reads a manager's processes for a tool that lacks the application's classes, such as the console.
  * Each call reads a bounded amount, writes nothing, and fails like a read of the store. Within the
- * application, use {@link Workflows#process} instead. Thread-safe.
+ * application, use {@code Workflows.process} instead. Thread-safe.
  */
 public final class ProcessReader {
   private static final int MAX_EVENTS = 1_000;
@@ -124,7 +127,7 @@ public final class ProcessReader {
         .map(it -> it.substring(0, it.length() - Routing.SUFFIX.length()));
   }
 
-  /** Whether an id has the form of the streams of process managers and {@link UniqueKeys}. */
+  /** Whether an id has the form of the streams of process managers and unique keys. */
   public static boolean isWorkflowStream(String streamId) {
     return OWN_STREAM.matcher(streamId).matches();
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.eventstore.subscription;
+package io.holdfast.internal.subscription.handler;
 
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
@@ -14,8 +14,6 @@ import java.util.function.Function;
  * a process manager. After a reset, each instance asks the log where to resume. Store the log in
  * the same backup as the handler's effects. Implementations must be thread-safe and must not block;
  * a failed call is retried.
- *
- * @see DurableSubscriptionBuilder#positionLog
  */
 public interface PositionLog {
   /**

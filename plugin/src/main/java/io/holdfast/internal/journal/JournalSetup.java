@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.journal;
+package io.holdfast.internal.journal;
 
 import static java.util.Objects.requireNonNull;
 
