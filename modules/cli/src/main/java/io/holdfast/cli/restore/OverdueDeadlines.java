@@ -1,22 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.restore;
 
+import static com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectReader;
 import io.holdfast.cli.common.EventLines;
+import io.holdfast.cli.common.Json;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
 import io.holdfast.internal.cassandra.events.EventsTable;
+import io.holdfast.internal.workflows.ProcessReader;
+import io.holdfast.internal.workflows.process.ProcessState;
 import io.holdfast.workflows.WorkflowEvent;
+import io.holdfast.workflows.WorkflowEvent.ProcessEnded;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,46 +34,43 @@ import java.util.concurrent.ConcurrentHashMap;
  * streams of the processes, and are found only if these are stored as JSON. Methods block.
  */
 record OverdueDeadlines(Reads reads, Instant now) {
-  private static final String SET = WorkflowEvent.ProcessDeadlineSet.class.getSimpleName();
-  private static final String ANSWERED = WorkflowEvent.ProcessCommandAnswered.class.getSimpleName();
-  private static final String ENDED = WorkflowEvent.ProcessEnded.class.getSimpleName();
   private static final EventLines LINES = new EventLines();
+  private static final ObjectReader READER =
+      Json.MAPPER.reader().with(FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
-  /** The overdue messages among some events of one process. */
+  /** The fold of some events of one process. */
   private final class Open {
-    private final Map<String, Boolean> isCommandById = new HashMap<>();
+    private ProcessState<String> state = ProcessState.initial("", /* firstVersion= */ 1);
 
     void add(EventRow row) {
-      String type = typeOf(row);
-      if (type.equals(SET)) {
-        JsonNode set = LINES.write(row).path("data");
-        if (set.path("dueMillis").asLong(Long.MAX_VALUE) <= now.toEpochMilli()) {
-          isCommandById.put(set.path("id").asText(), !set.path("target").asText().isEmpty());
-        }
-      } else if (count() > 0 && endsInputs(row)) {
-        isCommandById.values().removeIf(isCommand -> !isCommand);
-      } else if (count() > 0 && type.equals(ANSWERED)) {
-        isCommandById.remove(idIn(row));
-      }
+      state = recordIn(row).map(state::after).orElse(state);
     }
 
     long count() {
-      return isCommandById.size();
+      return state.timedToCome().filter(it -> it.dueMillis() <= now.toEpochMilli()).count();
     }
   }
 
-  private static String typeOf(EventRow row) {
-    return row.content() instanceof StreamEvent event ? event.data().type() : "";
-  }
-
-  private static String idIn(EventRow answer) {
-    return LINES.write(answer).path("data").path("id").asText();
+  /** Empty for an event of the application, and for a record that the tool cannot read. */
+  private static Optional<WorkflowEvent> recordIn(EventRow row) {
+    String type = row.content() instanceof StreamEvent event ? event.data().type() : "";
+    if (type.equals(ProcessEnded.class.getSimpleName())) {
+      return Optional.of(new ProcessEnded()); // It has no fields, so any serializer will do.
+    }
+    return ProcessReader.classOf(type)
+        .map(found -> {
+          try {
+            return READER.treeToValue(LINES.write(row).path("data"), found);
+          } catch (JsonProcessingException unreadable) {
+            return null;
+          }
+        });
   }
 
   /** Whether a process takes no events and deadlines after this row. */
   static boolean endsInputs(EventRow row) {
-    return typeOf(row).equals(ENDED)
-        || (typeOf(row).equals(ANSWERED) && idIn(row).equals("end-when-answered"));
+    ProcessState<String> running = ProcessState.initial("", /* firstVersion= */ 1);
+    return !recordIn(row).map(running::after).orElse(running).isRunning();
   }
 
   /** By manager. It scans the table {@code events}, and reads the processes that may have any. */

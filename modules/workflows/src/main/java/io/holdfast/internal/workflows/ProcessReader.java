@@ -223,7 +223,7 @@ public final class ProcessReader {
     for (int i = events.size() - 1; i >= 0; i--) {
       StreamDomainEvent<?> event = events.get(i);
       Optional<WorkflowEvent> known = decode(event);
-      isComplete &= known.isPresent() || classOf(event).isEmpty();
+      isComplete &= known.isPresent() || classOf(event.type()).isEmpty();
       if (known.isPresent()) {
         state = state.after(known.get());
         StreamDomainEvent<?> decoded = event.withPayload(known.get());
@@ -276,15 +276,16 @@ public final class ProcessReader {
     return new Folded(summary, open);
   }
 
-  private static Optional<Class<?>> classOf(StreamDomainEvent<?> event) {
+  /** The class of the records of a stored type; empty for a type of the application. */
+  public static Optional<Class<? extends WorkflowEvent>> classOf(String type) {
     return Stream.of(WorkflowEvent.class.getPermittedSubclasses())
-        .filter(it -> it.getSimpleName().equals(event.type()))
-        .findFirst();
+        .filter(it -> it.getSimpleName().equals(type))
+        .findFirst()
+        .map(it -> it.asSubclass(WorkflowEvent.class));
   }
 
   private Optional<WorkflowEvent> decode(StreamDomainEvent<?> event) {
-    return classOf(event)
-        .flatMap(type -> decoder.decode(event, type.asSubclass(WorkflowEvent.class)));
+    return classOf(event.type()).flatMap(type -> decoder.decode(event, type));
   }
 
   private Attempts attemptsOf(Predicate<String> isWantedProcess) {

@@ -2,7 +2,6 @@
 package io.holdfast.internal.workflows.common;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.workflows.Workflows;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -10,7 +9,9 @@ import org.slf4j.LoggerFactory;
 
 /** Logs one kind of warning at most once per minute, and counts the others. Thread-safe. */
 public final class WarningSummary {
-  private static final Logger LOG = LoggerFactory.getLogger(Workflows.class);
+  /** The one logger of all workflows. */
+  public static final Logger LOG = LoggerFactory.getLogger("io.holdfast.workflows.Workflows");
+
   private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   @GuardedBy("this")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.workflows.progress;
 
+import static io.holdfast.internal.workflows.common.WarningSummary.LOG;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -16,7 +17,6 @@ import io.holdfast.internal.workflows.common.Loop;
 import io.holdfast.internal.workflows.common.WarningSummary;
 import io.holdfast.internal.workflows.progress.ProgressLog.Saved;
 import io.holdfast.internal.workflows.timers.TimingWheel;
-import io.holdfast.workflows.Workflows;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,8 +32,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes a manager's past final: <b>a reset resumes at the last position in the {@link
@@ -41,7 +39,6 @@ import org.slf4j.LoggerFactory;
  * even read. Of the events before the position, only the {@link LostWork} is replayed. Thread-safe.
  */
 public final class Positions implements PositionLog {
-  private static final Logger LOG = LoggerFactory.getLogger(Workflows.class);
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long TRIM_INTERVAL_MILLIS = TimeUnit.MINUTES.toMillis(30);
 

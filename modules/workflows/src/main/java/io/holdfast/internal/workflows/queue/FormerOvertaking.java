@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.workflows.queue;
 
+import static io.holdfast.internal.workflows.common.WarningSummary.LOG;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.ReadStreamOptions;
@@ -14,21 +15,16 @@ import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
 import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
 import io.holdfast.workflows.WorkflowEvent.ProcessDeadlineSet;
 import io.holdfast.workflows.WorkflowEvent.ProcessEnded;
-import io.holdfast.workflows.Workflows;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Names a failing deadline that is never delivered. Releases up to 667276215 let later inputs
  * overtake it, and these may have ended its process. Use an instance once.
  */
 final class FormerOvertaking {
-  private static final Logger LOG = LoggerFactory.getLogger(Workflows.class);
-
   private final DeadlineQueued entry;
   private final Set<String> laterDeadlines = new HashSet<>();
   private boolean hasEnded;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.workflows.queue;
 
+import static io.holdfast.internal.workflows.common.WarningSummary.LOG;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -19,7 +20,6 @@ import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.serialization.TypedPayload;
 import io.holdfast.workflows.WorkflowEvent.ProcessInputIgnored;
-import io.holdfast.workflows.Workflows;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +29,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the payload of each waiting event until its step, in case the application deletes the
@@ -44,7 +42,6 @@ import org.slf4j.LoggerFactory;
  * replaces the copy. The marker also has a higher version, and so hides a copy that arrives late.
  */
 public final class InputCopies {
-  private static final Logger LOG = LoggerFactory.getLogger(Workflows.class);
   private static final String PREFIX = "input-";
   private static final String REDACTED = ".redacted";
   private static final int COPY_SCHEMA = 1;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.workflows.queue;
 
+import static io.holdfast.internal.workflows.common.WarningSummary.LOG;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -19,7 +20,6 @@ import io.holdfast.internal.workflows.process.StoredMessage;
 import io.holdfast.internal.workflows.process.VirtualTime;
 import io.holdfast.internal.workflows.progress.Offer;
 import io.holdfast.workflows.Input;
-import io.holdfast.workflows.Workflows;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,8 +33,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores and delivers the events that wait in the queue of their process; see {@code Arrivals}.
@@ -51,8 +49,6 @@ import org.slf4j.LoggerFactory;
  */
 public record WaitingInputs(
     Routing routing, ProcessStreams processes, InputCopies copies, VirtualTime times) {
-  private static final Logger LOG = LoggerFactory.getLogger(Workflows.class);
-
   /** Reading this many events in vain is cheaper than a further request. */
   private static final int MAX_GAP = 20;
 

@@ -13,7 +13,6 @@ import io.holdfast.internal.workflows.common.WarningSummary;
 import io.holdfast.internal.workflows.queue.CopySweep;
 import io.holdfast.workflows.DeadlineStatus;
 import io.holdfast.workflows.ProcessManager;
-import io.holdfast.workflows.Workflows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +30,7 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread that fires the deadlines of one {@link ProcessManager}. {@link Workflows} starts one
+ * The thread that fires the deadlines of one {@link ProcessManager}. {@code Workflows} starts one
  * on each node, but it works only where instance 0 of the manager's subscription runs. So deadlines
  * and inputs get the same build in a rollout. Thread-safe.
  *
