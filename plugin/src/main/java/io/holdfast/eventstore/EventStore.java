@@ -64,11 +64,8 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <p>{@link #streams} gives shorter calls and typed events for the streams of one entity type.
  *
- * <p>To wrap a store, extend {@link ForwardingEventStore}. Any other wrapper should also delegate
- * {@link #config}, {@link #typeChanges}, {@link #knownTypes}, {@link #serializer}, {@link
- * #withTimeout}, {@link #ready}, {@link #appendAll}, {@link #tryAppendAll}, {@link #findOffset},
- * {@link #findLatest}, {@link #saveSnapshot}, {@link #readSnapshot}, {@link #subjects} and {@link
- * #readStream(String, ReadStreamOptions, long)}. Their defaults know nothing of the wrapped store.
+ * <p>To wrap a store, extend {@link ForwardingEventStore}. Command services, subscriptions and
+ * workflows refuse any other implementation of this interface.
  */
 public interface EventStore {
   /**

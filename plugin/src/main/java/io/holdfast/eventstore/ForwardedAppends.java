@@ -3,7 +3,7 @@ package io.holdfast.eventstore;
 
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.AppendOutcomes;
-import io.holdfast.internal.eventstore.wrappers.Wrappers;
+import io.holdfast.internal.eventstore.wrappers.SentAppends;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 /**
  * Leads each form of append through {@link ForwardingEventStore#onAppend}. The delegate gets the
- * form that the caller has used, because it may be a wrapper that watches only some of them.
+ * form that the caller has used, because it may be a mock, or a proxy with advice for that form.
  */
 record ForwardedAppends(ForwardingEventStore wrapper) {
   <T> CompletionStage<AppendResult<T>> append(AppendEventInput<T> input) {
@@ -88,7 +88,7 @@ record ForwardedAppends(ForwardingEventStore wrapper) {
 
   private CompletionStage<AppendAllOutcome> around(
       AppendToStreams input, ForwardingEventStore.Append next) {
-    return Wrappers.send(wrapper, wrapper.getClass(), input, Wrappers.around(wrapper, next));
+    return SentAppends.around(wrapper, next).send(input);
   }
 
   private static AppendBatchInput batchOf(AppendEventInput<?> input) {

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * methods that later releases add. Override {@link #onAppend} to check, change or observe all
  * appends. Subclasses must be thread-safe, and must not block.
  *
+ * <p>Command services, subscriptions and workflows find Holdfast's store through {@link #delegate}.
+ * They refuse any other kind of wrapper with an {@link IllegalArgumentException}, and also a
+ * subclass that overrides one of the append methods.
+ *
  * <p>Short forms, such as {@link #readStream(String)}, call the methods that this class declares.
  * Override both other forms of {@code readStream}: typed streams and deciders read pages. If you
  * change events, keep their tags and their {@linkplain StreamDomainEvent#subject subjects}.
@@ -67,7 +71,8 @@ public abstract class ForwardingEventStore implements EventStore {
    * {@code next} got other streams or fewer events, the outcome is unknown. Other exceptions reach
    * the caller, but no command is decided again. After a refusal, {@code next} sends nothing.
    *
-   * @param next call it at most once, with this input or a changed one
+   * @param next call it at most once, with this input or a changed one. Do not send the caller's
+   *     events in any other way: a refusal would then count although they are stored
    */
   public CompletionStage<AppendAllOutcome> onAppend(AppendToStreams input, Append next) {
     return next.send(input);
@@ -76,7 +81,7 @@ public abstract class ForwardingEventStore implements EventStore {
   /**
    * This wrapper with whatever it needs from the current thread, such as a user or a span. A
    * command service calls this method on the caller's thread, and then uses the result on any
-   * thread. Other appends call it, too, in case a refusal must be checked with a read.
+   * thread.
    */
   public ForwardingEventStore forCaller() {
     return this;
@@ -84,13 +89,12 @@ public abstract class ForwardingEventStore implements EventStore {
 
   /**
    * Whether the waiting commands of a busy stream may share an append or a commit; false by
-   * default. {@link #onAppend} still sees each command separately, but overrides of the other
-   * append methods do not see it. If {@code onAppend} does not forward a command immediately, with
-   * the same stream, condition and number of events, the shared append is rejected, and its
-   * commands are tried in smaller groups.
+   * default. {@link #onAppend} still sees each command separately. If it does not forward a command
+   * immediately, with the same stream, condition and number of events, the shared append is
+   * rejected, and its commands are tried in smaller groups.
    *
-   * <p>A wrapper below this one that is not a {@code ForwardingEventStore} gets the events of all
-   * commands in one batch. If that could do harm, return {@link #delegateAllowsSharedAppends}.
+   * <p>A {@linkplain ProxyTargets proxy} below this wrapper may get the events of all commands in
+   * one batch. If that could do harm, return {@link #delegateAllowsSharedAppends}.
    */
   public boolean allowsSharedAppends() {
     return false;

@@ -7,7 +7,6 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.EntityTypes;
 import io.holdfast.internal.eventstore.WholeStreams;
-import io.holdfast.internal.eventstore.wrappers.Wrappers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -269,9 +268,7 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
     return inStream(
         entityId,
         streamId ->
-            Wrappers.appendBatch(
-                store,
-                TypedStreams.class,
+            store.appendBatch(
                 AppendBatchInput.of(streamId, events).withExpectedVersion(expectedVersion)));
   }
 
@@ -283,9 +280,7 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
     } catch (RejectedException invalidId) {
       return CompletableFuture.completedFuture(new AppendOutcome.Rejected(invalidId));
     }
-    return Wrappers.tryAppend(
-        store,
-        TypedStreams.class,
+    return store.tryAppend(
         AppendBatchInput.of(streamId, events).withExpectedVersion(expectedVersion));
   }
 

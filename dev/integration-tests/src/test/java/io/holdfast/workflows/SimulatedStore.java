@@ -12,8 +12,8 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.workflows.timers.TimingWheel;
+import io.holdfast.it.fixtures.TestProxies;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,10 +76,7 @@ final class SimulatedStore {
   }
 
   EventStore view() {
-    return (EventStore)
-        Proxy.newProxyInstance(
-            EventStore.class.getClassLoader(),
-            new Class<?>[] {EventStore.class},
+    return TestProxies.of(store,
             (proxy, method, arguments) -> {
               if (method.getName().equals("streams")) {
                 return InvocationHandler.invokeDefault(proxy, method, arguments);

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,7 +22,6 @@ class InternalUsesTest {
   private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^ *(/?\\*|//).*");
   private static final Pattern INTERNAL_CLASS =
       Pattern.compile("io\\.holdfast\\.internal\\.((?:[a-z]\\w*\\.)*(?:[A-Z]\\w*|\\*))");
-  private static final Pattern DESTINATION = Pattern.compile("\\bDestination\\s*(?:\\.|::)(\\w+)");
 
   @ParameterizedTest
   @ValueSource(
@@ -39,16 +37,6 @@ class InternalUsesTest {
     Path own = sources.resolve("io/holdfast/internal");
     used.removeIf(name -> Files.exists(own.resolve(name.replace('.', '/') + ".java")));
     assertListed(module, used);
-  }
-
-  /** It finds the store behind a wrapper by a dummy call, which a wrapper need not pass on. */
-  @Test
-  void nothingMoreIsBuiltOnDestination() throws IOException {
-    Set<String> used = new TreeSet<>();
-    for (Path file : SourceFiles.in("src/main/java")) {
-      find(DESTINATION, file).forEach(method -> used.add(method + " in " + file.getFileName()));
-    }
-    assertListed("Destination", used);
   }
 
   private static List<String> find(Pattern pattern, Path file) throws IOException {

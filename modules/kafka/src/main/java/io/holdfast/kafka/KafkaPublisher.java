@@ -146,27 +146,20 @@ public final class KafkaPublisher {
    * @param subscription has the name, the filter and the instances. Its failure policy applies to
    *     events that cannot be published, such as those that are too large. Under every policy, the
    *     publisher waits while Kafka is not available, and parks nothing for that reason
-   * @throws IllegalArgumentException if the store does not expose its {@linkplain
-   *     EventStore#serializer serializer}
+   * @throws IllegalArgumentException if the store has a wrapper that subscriptions refuse
    * @throws IllegalStateException if it would send the payloads of subjects {@linkplain
    *     EncryptedPayloads#SEND_IN_CLEAR in clear} without following their erasures
    */
   public DurableSubscription start(EventStore store, DurableSubscriptionBuilder subscription) {
     requireNonNull(subscription, "subscription");
-    EventSerializer serializer =
-        requireNonNull(store, "store")
-            .serializer()
-            .orElseThrow(() ->
-                new IllegalArgumentException(
-                    "%s does not implement EventStore.serializer; add the method, or pass the store that it wraps"
-                        .formatted(store.getClass().getName())));
+    ActorSystem<?> system = Destination.systemOf(store);
+    EventSerializer serializer = store.serializer().orElseThrow();
     boolean announces = !records.erasureTopics().isEmpty();
     boolean sendsInClear = records.encrypted() == EncryptedPayloads.SEND_IN_CLEAR;
     boolean needsSubjects = announces && sendsInClear;
     if (!sendsInClear) {
       subscription.keepsNoPersonalData();
     }
-    ActorSystem<?> system = Destination.systemOf(store);
     Optional<EventStore> view = viewWithContents(store);
     ActorContents actors = new ActorContents(system);
     Publishing handler =

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.tracing.TracingEventStore;
 import io.holdfast.feed.FeedOffset;
@@ -18,7 +19,6 @@ import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.holdfast.testkit.TestClock;
 import io.opentelemetry.api.OpenTelemetry;
-import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -160,16 +160,18 @@ class HoldfastAutoConfigurationTest {
 
   @Test
   void failsAtARefusedSubscriptionWhileAnotherOneIsPending() {
-    EventStore memory = InMemoryEventStore.of();
     EventStore findsNoEnd =
-        (EventStore)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {EventStore.class},
-                (self, method, values) ->
-                    method.getName().equals("findOffset") && values[0].equals(FeedOffset.now())
-                        ? new CompletableFuture<FeedOffset>()
-                        : method.invoke(memory, values));
+        new ForwardingEventStore(InMemoryEventStore.of()) {
+          @Override
+          public ForwardingEventStore withDelegate(EventStore view) {
+            return this;
+          }
+
+          @Override
+          public CompletionStage<FeedOffset> findOffset(FeedOffset from) {
+            return from.equals(FeedOffset.now()) ? new CompletableFuture<>() : super.findOffset(from);
+          }
+        };
     application
         .withBean(EventStore.class, () -> findsNoEnd)
         .withBean(

@@ -4,7 +4,7 @@ package io.holdfast.testkit;
 import static io.holdfast.eventstore.Blocking.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNullPointerException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.anyString;
@@ -80,28 +80,27 @@ class MockitoTest {
     verify(store, never()).tryAppend(any(AppendBatchInput.class));
   }
 
-  private void stubReads() {
-    when(stub.readStream(anyString(), any(), anyLong()))
-        .thenAnswer(call -> real.readStream(call.getArgument(0), call.getArgument(1)));
-  }
-
   @Test
   void aSpySeesNoAppendForARefusedCommand() {
     assertRefusesWithoutAnAppend(spy(real));
   }
 
   @Test
-  void aMockSeesNoAppendForARefusedCommand() {
-    stubReads();
-    assertRefusesWithoutAnAppend(stub);
+  void aCommandServiceRefusesAMockAndNamesTheStoreInMemory() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> CommandService.of(rooms(stub), new Room()))
+        .withMessageContaining("InMemoryEventStore");
   }
 
   @Test
-  void aRetryStillClaimsTheStreamThroughAStoreThatIsHidden() {
-    await(CommandService.of(rooms(real), new Room()).handleOnce("2", "booking-1", "bob"));
-    stubReads();
-    await(CommandService.of(rooms(stub), new Room()).handleOnce("2", "booking-1", "bob"));
-    verify(stub).appendBatch(AppendBatchInput.of("Room|2", List.of()));
+  void typedStreamsReadAndAppendThroughAMock() {
+    when(stub.readStream(anyString(), any(), anyLong()))
+        .thenAnswer(call -> real.readStream(call.getArgument(0), call.getArgument(1)));
+
+    assertThat(await(rooms(stub).read("1")).version()).isOne();
+    var _ = rooms(stub).append("1", BOOKED);
+
+    verify(stub).appendBatch(AppendBatchInput.of("Room|1", List.of(NewEvent.of(BOOKED))));
   }
 
   @Test
@@ -111,16 +110,6 @@ class MockitoTest {
 
     assertThat(await(rooms(stub).append("1", 0, BOOKED))).isNull();
     assertThat(await(rooms(stub).tryAppend("1", 0, BOOKED))).isNull();
-  }
-
-  @Test
-  void anAppendWithoutAStubFailsOnlyItsStage() {
-    when(stub.appendBatch(any())).thenReturn(null);
-
-    var appended = rooms(stub).append("1", BOOKED);
-
-    verify(stub).appendBatch(AppendBatchInput.of("Room|1", List.of(NewEvent.of(BOOKED))));
-    assertThatNullPointerException().isThrownBy(() -> await(appended));
   }
 
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // As applications write it.

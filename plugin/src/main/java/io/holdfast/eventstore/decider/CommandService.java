@@ -9,6 +9,7 @@ import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.internal.eventstore.Destination;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Commands through a wrapper of the store each get their own append, unless it {@linkplain
  * io.holdfast.eventstore.ForwardingEventStore#allowsSharedAppends allows shared ones}. They wait
- * for as long as the commands before them make progress.
+ * for as long as the commands before them make progress. A service accepts only wrappers that
+ * follow the rules of {@link io.holdfast.eventstore.ForwardingEventStore}, and no mocks: creating
+ * it throws an {@link IllegalArgumentException} otherwise.
  *
  * <p>With a {@link ModelDecider}, no command waits for another. The service reads the events on
  * which the command depends, and appends the new events if no further event of this kind was
@@ -64,7 +67,6 @@ public final class CommandService<C, S, E> {
   final EventStore store;
   final ModelDecider<C, S, E> decider;
   final int maxAttempts;
-  final boolean checksRefusals;
   final StateCache<S> states;
   final @Nullable SnapshotKeeper<S> snapshots;
 
@@ -80,16 +82,14 @@ public final class CommandService<C, S, E> {
       StateCache<S> states,
       @Nullable SnapshotKeeper<S> snapshots,
       CommandQueue queue,
-      UnaryOperator<String> streamIds,
-      boolean checksRefusals) {
-    this.store = requireNonNull(store, "store");
+      UnaryOperator<String> streamIds) {
+    this.store = Destination.checked(store);
     this.decider = requireNonNull(decider, "decider");
     this.maxAttempts = maxAttempts;
     this.states = states;
     this.snapshots = snapshots;
     this.queue = queue;
     this.streamIds = streamIds;
-    this.checksRefusals = checksRefusals;
   }
 
   /**
@@ -128,8 +128,7 @@ public final class CommandService<C, S, E> {
         new StateCache<>(DEFAULT_CACHED_STATES),
         null,
         new CommandQueue(),
-        streamIds,
-        /* checksRefusals= */ false);
+        streamIds);
   }
 
   /**
@@ -147,8 +146,7 @@ public final class CommandService<C, S, E> {
         new StateCache<>(0),
         null,
         new CommandQueue(),
-        UnaryOperator.identity(),
-        /* checksRefusals= */ false);
+        UnaryOperator.identity());
   }
 
   /**
@@ -165,28 +163,7 @@ public final class CommandService<C, S, E> {
           "maxAttempts is %s; a command is decided at least once".formatted(attempts));
     }
     return new CommandService<>(
-        store, decider, attempts, states, snapshots, queue, streamIds, checksRefusals);
-  }
-
-  /**
-   * A service for a wrapper of the store that replaces a command's append with one of its own. The
-   * store cannot tell that append from a rival's. So if the wrapper refuses a command after any
-   * such append of this JVM may have written to its stream, the outcome is unknown, and the command
-   * is not decided again. A refusal may cost a read of the stream through the wrapper.
-   *
-   * <p>Wrappers that use {@link io.holdfast.eventstore.ForwardingEventStore#onAppend} and its
-   * {@code next}, or that pass each {@code ExpectedVersion} object on, do not need this.
-   */
-  public CommandService<C, S, E> withCheckedRefusals() {
-    return new CommandService<>(
-        store,
-        decider,
-        maxAttempts,
-        states,
-        snapshots,
-        queue,
-        streamIds,
-        /* checksRefusals= */ true);
+        store, decider, attempts, states, snapshots, queue, streamIds);
   }
 
   /**
@@ -208,8 +185,7 @@ public final class CommandService<C, S, E> {
         new StateCache<>(streams),
         snapshots,
         queue,
-        streamIds,
-        checksRefusals);
+        streamIds);
   }
 
   /**
@@ -229,8 +205,7 @@ public final class CommandService<C, S, E> {
         snapshots == null ? states.emptyCopy() : states, // A new fold leads to a snapshot.
         new SnapshotKeeper<>(options, wholeStream()::modelFrom),
         queue,
-        streamIds,
-        checksRefusals);
+        streamIds);
   }
 
   /**
@@ -255,8 +230,7 @@ public final class CommandService<C, S, E> {
         states,
         snapshots.withIdWindow(events),
         queue,
-        streamIds,
-        checksRefusals);
+        streamIds);
   }
 
   /**
@@ -278,7 +252,7 @@ public final class CommandService<C, S, E> {
   public CommandService<C, S, E> withStore(EventStore view) {
     requireSameStreams(view);
     return new CommandService<>(
-        view, decider, maxAttempts, states, snapshots, queue, streamIds, checksRefusals);
+        view, decider, maxAttempts, states, snapshots, queue, streamIds);
   }
 
   void requireSameStreams(EventStore view) {
@@ -293,7 +267,6 @@ public final class CommandService<C, S, E> {
   @SuppressWarnings("ReferenceEquality")
   boolean decidesLike(CommandService<?, ?, ?> other) {
     return maxAttempts == other.maxAttempts
-        && checksRefusals == other.checksRefusals
         && states == other.states
         && snapshots == other.snapshots;
   }
@@ -319,7 +292,7 @@ public final class CommandService<C, S, E> {
     Loading<S, E> loading = new Loading<>(wholeStream());
     // Loading ignores its command, so any object will do as one.
     return new CommandService<>(
-            store, loading, maxAttempts, states, snapshots, queue, streamIds, checksRefusals)
+            store, loading, maxAttempts, states, snapshots, queue, streamIds)
         .handle(streamId, loading);
   }
 

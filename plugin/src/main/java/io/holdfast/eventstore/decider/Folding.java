@@ -124,15 +124,11 @@ final class Folding<S, E> {
   /**
    * An answer without an append, such as "paid already", acknowledges the events of the state. So
    * they must be in the feed, even if their node has died before it logged them.
-   *
-   * <p>A hidden store may be an application's own, or a mock, and would see the empty append. So it
-   * gets one only if the answer returns the events of an earlier call.
    */
   CompletionStage<?> acknowledge() {
     long version = version();
     if (service.decider instanceof CommandService.Loading<?, ?>
-        || service.states.isLogged(streamId, version)
-        || (earlierCalls.values().stream().allMatch(List::isEmpty) && destination.isHidden())) {
+        || service.states.isLogged(streamId, version)) {
       return CompletableFuture.completedFuture(true);
     }
     return destination
@@ -402,7 +398,6 @@ final class Folding<S, E> {
         && !whole.decider().stateHasPersonalData()) {
       return folded;
     }
-    folded.held().addUnknown(destination, events);
     return folded.holding(SnapshotSubjects.restore(destination, events));
   }
 

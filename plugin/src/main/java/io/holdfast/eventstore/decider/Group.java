@@ -7,7 +7,6 @@ import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.OverloadedException;
-import io.holdfast.internal.eventstore.wrappers.Wrappers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -181,8 +180,7 @@ final class Group {
   CompletionStage<Map<String, AppendBatchResult>> append() {
     if (!isShared()) {
       Step step = stepsWithEvents().get(0);
-      return Wrappers.appendCommand(
-          step.command().view().store(), batchesOf(step), checksRefusals());
+      return SharedAppend.append(step.command().view().store(), batchesOf(step));
     }
     SharedAppend shared = new SharedAppend();
     for (int i = 0; i < steps.size(); i++) {
@@ -193,13 +191,7 @@ final class Group {
             step.command().view(), batchesOf(step), failure -> lateFailures.put(index, failure));
       }
     }
-    return shared.send(requireNonNull(first().view().sender()), checksRefusals());
-  }
-
-  private boolean checksRefusals() {
-    return commands.stream()
-        .flatMap(command -> command.sources().values().stream())
-        .anyMatch(source -> source.service().checksRefusals);
+    return shared.send(requireNonNull(first().view().sender()));
   }
 
   private List<AppendBatchInput> batchesOf(Step step) {

@@ -15,7 +15,7 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.StoreView;
-import io.holdfast.internal.eventstore.wrappers.Wrappers;
+import io.holdfast.internal.eventstore.wrappers.SentAppends;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +61,7 @@ final class SharedAppend {
           return whole.thenApply(stored -> outcomeOf(stored, shares));
         };
     for (ForwardingEventStore wrapper : view.wrappers()) {
-      chain = Wrappers.around(wrapper, chain);
+      chain = SentAppends.around(wrapper, chain);
     }
     CompletionStage<AppendAllOutcome> outcome = chain.send(new AppendToStreams(own, Map.of()));
     AppendToStreams input = passed.getNow(AppendToStreams.of());
@@ -104,17 +104,25 @@ final class SharedAppend {
   }
 
   /** Completes when the wrappers of all commands have seen the outcome. */
-  CompletionStage<Map<String, AppendBatchResult>> send(EventStore sender, boolean checksRefusals) {
+  CompletionStage<Map<String, AppendBatchResult>> send(EventStore sender) {
     if (!whole.isDone()) {
       List<AppendBatchInput> all = new ArrayList<>();
       batches.forEach(
           (id, batch) -> all.add(new AppendBatchInput(id, batch.events(), batch.expected())));
-      var _ =
-          CompletableFuture.completedFuture(sender) // If it throws, the stage fails.
-              .thenCompose(store -> Wrappers.appendCommand(store, all, checksRefusals))
-              .whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
+      var _ = append(sender, all).whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
     }
     return Stages.all(parts).thenCompose(seen -> whole);
+  }
+
+  /** Makes a transaction only for several batches. If the store throws, the stage fails. */
+  static CompletionStage<Map<String, AppendBatchResult>> append(
+      EventStore sender, List<AppendBatchInput> batches) {
+    AppendBatchInput first = batches.getFirst();
+    return CompletableFuture.completedFuture(sender)
+        .thenCompose(store ->
+            batches.size() > 1
+                ? store.appendAll(new AppendToStreams(batches, Map.of()))
+                : store.appendBatch(first).thenApply(stored -> Map.of(first.streamId(), stored)));
   }
 
   private static AppendAllOutcome outcomeOf(

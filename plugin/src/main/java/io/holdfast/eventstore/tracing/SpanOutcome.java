@@ -29,7 +29,7 @@ enum SpanOutcome {
     this.error = error;
   }
 
-  static SpanOutcome of(AppendOutcome outcome) {
+  private static SpanOutcome of(AppendOutcome outcome) {
     return switch (outcome) {
       case AppendOutcome.Appended _ -> APPENDED;
       case AppendOutcome.AlreadyAppended _ -> ALREADY_APPENDED;

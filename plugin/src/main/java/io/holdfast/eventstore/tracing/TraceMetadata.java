@@ -3,7 +3,6 @@ package io.holdfast.eventstore.tracing;
 
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.internal.eventstore.wrappers.Wrappers;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
@@ -80,7 +79,6 @@ final class TraceMetadata {
     for (Map.Entry<String, String> entry : entries.entrySet()) {
       metadata = metadata.with(entry.getKey(), entry.getValue());
     }
-    Wrappers.follow(event, metadata);
     return event.withMetadata(metadata);
   }
 

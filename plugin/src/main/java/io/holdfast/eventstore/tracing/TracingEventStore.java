@@ -5,10 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
-import io.holdfast.eventstore.AppendBatchResult;
-import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
-import io.holdfast.eventstore.AppendResult;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
@@ -24,7 +21,6 @@ import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.eventstore.AppendOutcomes;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
@@ -38,7 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -143,76 +138,42 @@ public final class TracingEventStore extends ForwardingEventStore {
     return TraceMetadata.context(event.metadata());
   }
 
-  /** Traces a command's part of a shared append. The other append methods make their own spans. */
   @Override
   public CompletionStage<AppendAllOutcome> onAppend(AppendToStreams input, Append next) {
-    if (input.batches().size() != 1 || !input.checks().isEmpty()) {
-      return traceAppendAll(input, next::send, TracingEventStore::describeAll);
+    long events = input.batches().stream().mapToLong(batch -> batch.events().size()).sum();
+    boolean isToOneStream = input.batches().size() == 1 && input.checks().isEmpty();
+    SpanBuilder span = isToOneStream ? appendSpan(input.batches().getFirst()) : appendAllSpan(input);
+    return OperationSpan.traced(
+        span.setAttribute(SpanAttributes.EVENT_COUNT, events),
+        parent.get(),
+        context -> {
+          Map<String, String> trace = metadata.entries(context);
+          List<AppendBatchInput> batches =
+              input.batches().stream().map(batch -> withTrace(batch, trace)).toList();
+          return next.send(new AppendToStreams(batches, input.checks()));
+        },
+        isToOneStream ? TracingEventStore::describeOne : TracingEventStore::describeAll);
+  }
+
+  private SpanBuilder appendSpan(AppendBatchInput batch) {
+    return span("holdfast.append", SpanKind.PRODUCER)
+        .setAttribute(SpanAttributes.STREAM_ID, batch.streamId())
+        .setAttribute(SpanAttributes.EXPECTED_VERSION, batch.expectedVersion().toString());
+  }
+
+  private SpanBuilder appendAllSpan(AppendToStreams input) {
+    long streams = (long) input.batches().size() + input.checks().size();
+    return span("holdfast.append_all", SpanKind.PRODUCER)
+        .setAttribute(SpanAttributes.STREAM_COUNT, streams);
+  }
+
+  private static void describeOne(AppendAllOutcome outcome, Span span) {
+    describeAll(outcome, span);
+    if (outcome instanceof AppendAllOutcome.Stored stored) {
+      for (AppendOutcome.Stored stream : stored.streams().values()) {
+        span.setAttribute(SpanAttributes.STREAM_VERSION, stream.currentVersion());
+      }
     }
-    AppendBatchInput batch = input.batches().get(0);
-    return traceAppend(
-        batch.streamId(),
-        batch.events().size(),
-        batch.expectedVersion(),
-        trace -> next.send(AppendToStreams.of(withTrace(batch, trace))),
-        (outcome, span) -> describeOutcome(AppendOutcomes.ofOnlyStream(outcome), span));
-  }
-
-  @Override
-  public <T> CompletionStage<AppendResult<T>> append(AppendEventInput<T> input) {
-    requireNonNull(input, "input");
-    return traceAppend(
-        input.streamId(),
-        1,
-        input.expectedVersion(),
-        trace -> store.append(withTrace(input, trace)),
-        (result, span) -> describeStored(span, SpanOutcome.APPENDED, result.currentVersion()));
-  }
-
-  @Override
-  public CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput input) {
-    requireNonNull(input, "input");
-    return traceAppend(
-        input.streamId(),
-        input.events().size(),
-        input.expectedVersion(),
-        trace -> store.appendBatch(withTrace(input, trace)),
-        (result, span) -> describeStored(span, SpanOutcome.APPENDED, result.currentVersion()));
-  }
-
-  @Override
-  public CompletionStage<AppendOutcome> tryAppend(AppendEventInput<?> input) {
-    requireNonNull(input, "input");
-    return traceAppend(
-        input.streamId(),
-        1,
-        input.expectedVersion(),
-        trace -> store.tryAppend(withTrace(input, trace)),
-        TracingEventStore::describeOutcome);
-  }
-
-  @Override
-  public CompletionStage<AppendOutcome> tryAppend(AppendBatchInput input) {
-    requireNonNull(input, "input");
-    return traceAppend(
-        input.streamId(),
-        input.events().size(),
-        input.expectedVersion(),
-        trace -> store.tryAppend(withTrace(input, trace)),
-        TracingEventStore::describeOutcome);
-  }
-
-  @Override
-  public CompletionStage<Map<String, AppendBatchResult>> appendAll(AppendToStreams input) {
-    requireNonNull(input, "input");
-    return traceAppendAll(
-        input, store::appendAll, (result, span) -> SpanOutcome.APPENDED.describe(span));
-  }
-
-  @Override
-  public CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
-    requireNonNull(input, "input");
-    return traceAppendAll(input, store::tryAppendAll, TracingEventStore::describeAll);
   }
 
   private static void describeAll(AppendAllOutcome outcome, Span span) {
@@ -226,68 +187,12 @@ public final class TracingEventStore extends ForwardingEventStore {
     }
   }
 
-  private <T> CompletionStage<T> traceAppendAll(
-      AppendToStreams input,
-      Function<AppendToStreams, CompletionStage<T>> append,
-      BiConsumer<T, Span> describe) {
-    long events = input.batches().stream().mapToLong(batch -> batch.events().size()).sum();
-    SpanBuilder span =
-        span("holdfast.append_all", SpanKind.PRODUCER)
-            .setAttribute(
-                SpanAttributes.STREAM_COUNT, (long) input.batches().size() + input.checks().size())
-            .setAttribute(SpanAttributes.EVENT_COUNT, events);
-    return OperationSpan.traced(
-        span,
-        parent.get(),
-        context -> {
-          Map<String, String> trace = metadata.entries(context);
-          List<AppendBatchInput> batches =
-              input.batches().stream().map(batch -> withTrace(batch, trace)).toList();
-          return append.apply(new AppendToStreams(batches, input.checks()));
-        },
-        describe);
-  }
-
-  private <T> CompletionStage<T> traceAppend(
-      String streamId,
-      int events,
-      ExpectedVersion expectedVersion,
-      Function<Map<String, String>, CompletionStage<T>> append,
-      BiConsumer<T, Span> describe) {
-    SpanBuilder span =
-        span("holdfast.append", SpanKind.PRODUCER)
-            .setAttribute(SpanAttributes.STREAM_ID, streamId)
-            .setAttribute(SpanAttributes.EVENT_COUNT, (long) events)
-            .setAttribute(SpanAttributes.EXPECTED_VERSION, expectedVersion.toString());
-    return OperationSpan.traced(
-        span, parent.get(), context -> append.apply(metadata.entries(context)), describe);
-  }
-
-  private static <T> AppendEventInput<T> withTrace(
-      AppendEventInput<T> input, Map<String, String> trace) {
-    return new AppendEventInput<>(
-        input.streamId(), TraceMetadata.with(input.event(), trace), input.expectedVersion());
-  }
-
   private static AppendBatchInput withTrace(AppendBatchInput input, Map<String, String> trace) {
     List<NewEvent<?>> events =
         input.events().stream()
             .<NewEvent<?>>map(event -> TraceMetadata.with(event, trace))
             .toList();
     return new AppendBatchInput(input.streamId(), events, input.expectedVersion());
-  }
-
-  private static void describeOutcome(AppendOutcome outcome, Span span) {
-    if (outcome instanceof AppendOutcome.Stored stored) {
-      describeStored(span, SpanOutcome.of(outcome), stored.currentVersion());
-    } else {
-      SpanOutcome.describeFailure(span, outcome.failure().orElseThrow());
-    }
-  }
-
-  private static void describeStored(Span span, SpanOutcome outcome, long version) {
-    outcome.describe(span);
-    span.setAttribute(SpanAttributes.STREAM_VERSION, version);
   }
 
   @Override

@@ -85,7 +85,7 @@ public final class ClassTypes {
     for (String type : types) {
       if (isPlaceholder(type)) {
         return Optional.of(
-            "events are selected by the class %s, whose type name is unknown; register it with the store's serializer. Wrappers must forward serializer() and payloadClasses(). For persistent actors, Pekko's queries and messages to streams, give the type as a string"
+            "events are selected by the class %s, whose type name is unknown; register it with the store's serializer. A wrapper of the serializer must forward payloadClasses(). For persistent actors, Pekko's queries and messages to streams, give the type as a string"
                 .formatted(type.substring(PREFIX.length())));
       }
     }

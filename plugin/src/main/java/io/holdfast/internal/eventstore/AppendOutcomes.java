@@ -31,7 +31,7 @@ public final class AppendOutcomes {
             .exceptionallyCompose(AppendOutcomes::refused));
   }
 
-  public static CompletionStage<AppendAllOutcome> refused(Throwable failure) {
+  private static CompletionStage<AppendAllOutcome> refused(Throwable failure) {
     return Stages.unwrap(failure) instanceof EventStoreException refusal
         ? CompletableFuture.completedFuture(failed(refusal))
         : CompletableFuture.failedFuture(failure);
@@ -62,13 +62,6 @@ public final class AppendOutcomes {
                   results.put(id, new AppendBatchResult(one.events(), one.currentVersion())));
           return results;
         }));
-  }
-
-  public static AppendAllOutcome of(String streamId, AppendOutcome outcome) {
-    return outcome
-        .failure()
-        .map(AppendOutcomes::failed)
-        .orElseGet(() -> new AppendAllOutcome.Stored(Map.of(streamId, outcome.orThrow())));
   }
 
   public static AppendOutcome ofOnlyStream(AppendAllOutcome outcome) {

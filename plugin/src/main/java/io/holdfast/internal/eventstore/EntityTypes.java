@@ -2,6 +2,7 @@
 package io.holdfast.internal.eventstore;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.errors.Spelling;
 import java.util.Collections;
@@ -39,7 +40,10 @@ public final class EntityTypes {
   }
 
   private static Set<String> declaredIn(EventStore store) {
-    return StoreView.innermost(store) instanceof StreamEventStore own
+    if (store instanceof ForwardingEventStore wrapper) {
+      return declaredIn(wrapper.delegate());
+    }
+    return store instanceof StreamEventStore own
         ? DECLARED.computeIfAbsent(own.backend(), first -> ConcurrentHashMap.newKeySet())
         : new HashSet<>();
   }

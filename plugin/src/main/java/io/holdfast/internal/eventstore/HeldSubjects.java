@@ -3,11 +3,8 @@ package io.holdfast.internal.eventstore;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.encryption.ErasureNotices;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -43,15 +40,6 @@ public record HeldSubjects(Set<String> ids, long noticeNr, long sinceNanos) {
     return new HeldSubjects(others, noticeNr, sinceNanos);
   }
 
-  /** A hidden store cannot be asked for dropped subjects, so the state must end with its age. */
-  public void addUnknown(Destination source, List<StreamDomainEvent<?>> events) {
-    if (source.isWrapped()
-        && events.stream().anyMatch(event -> event.subject() == null)
-        && source.isHidden()) {
-      ids.add(SnapshotSubjects.UNKNOWN);
-    }
-  }
-
   /** Empty unless the state may be used without a request. */
   public Optional<HeldSubjects> confirmedFromMemory(Destination source) {
     HeldSubjects now = asOfNow(ids);
@@ -68,17 +56,14 @@ public record HeldSubjects(Set<String> ids, long noticeNr, long sinceNanos) {
         : Optional.empty();
   }
 
-  /**
-   * Reads the rows if necessary. Empty if a key is erased or missing, or if a wrapper hides the
-   * store. Fails if a row cannot be read.
-   */
+  /** Reads the rows if necessary. Empty if a key is erased or missing. Fails if a read does. */
   public CompletionStage<Optional<HeldSubjects>> confirmed(Destination source) {
     Optional<HeldSubjects> known = confirmedFromMemory(source);
-    if (known.isPresent() || source.subjects().isEmpty()) {
+    Optional<StoreSubjects> subjects = source.subjects();
+    if (known.isPresent() || subjects.isEmpty()) {
       return completedFuture(known);
     }
     Optional<HeldSubjects> beforeReads = Optional.of(asOfNow(ids));
-    return Stages.results(source.subjects(), store -> store.lacksAnyKey(ids))
-        .thenApply(lacking -> beforeReads.filter(any -> !lacking.contains(true)));
+    return subjects.get().lacksAnyKey(ids).thenApply(lacks -> beforeReads.filter(_ -> !lacks));
   }
 }

@@ -71,11 +71,6 @@ public final class ReadOnlyStore {
   }
 
   private static EventCodec codecOf(EventStore store) {
-    return Destination.ownStore(store)
-        .orElseThrow(() ->
-            new IllegalArgumentException(
-                "%s does not pass config() on to one store; use the store of EventStore.of"
-                    .formatted(store.getClass().getName())))
-        .codec();
+    return Delegates.ownStore(store).codec();
   }
 }

@@ -55,10 +55,7 @@ public final class RetryUntilReady {
 
   /** See {@link EventStore#readyAfterSetup}. */
   public static CompletionStage<Void> afterSetup(EventStore store) {
-    Streams streams = StoreView.of(store).streams();
-    if (streams == null) {
-      return store.ready();
-    }
+    Streams streams = Destination.streamsOf(store);
     long before = streams.schemaChanges();
     return Stages.unwrapped(
         store

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * <p>An event gets its subject again from the store's function. A snapshot's subject bypasses the
  * wrapper, in both directions: the sender leaves the original with the call in flight, where the
  * receiver finds it. A wrapper may change threads, ids and states, so a copy is recognized by its
- * version, and by either its state object or its {@link Destination}.
+ * version, and by either its state object or its stream's id. If a wrapper has changed both, all
+ * snapshots in flight with that version and name count, because a surplus subject leaks nothing.
  */
 public final class SnapshotSubjects {
   /** Not a valid id. An encrypting store saves no snapshot with this subject. */
@@ -38,14 +39,12 @@ public final class SnapshotSubjects {
   private SnapshotSubjects() {}
 
   private static final class Call {
-    final Destination destination;
-    final boolean isHidden;
+    final String streamId;
     final long version;
     final Queue<StreamSnapshot<?>> originals = new ConcurrentLinkedQueue<>();
 
-    Call(EventStore store, String streamId, long version) {
-      this.destination = new Destination(store, streamId);
-      this.isHidden = destination.isHidden(); // Searches now, and not within another call.
+    Call(String streamId, long version) {
+      this.streamId = streamId;
       this.version = version;
     }
 
@@ -54,12 +53,6 @@ public final class SnapshotSubjects {
       return completedFuture(request)
           .thenCompose(Supplier::get)
           .whenComplete((result, failure) -> inFlight.remove(this));
-    }
-
-    @SuppressWarnings("ReferenceEquality")
-    boolean matches(StreamSnapshot<?> atService, StreamSnapshot<?> atStore) {
-      return atService.version() == atStore.version()
-          && (atService.state() == atStore.state() || destination.hasId(atStore.streamId()));
     }
   }
 
@@ -77,7 +70,7 @@ public final class SnapshotSubjects {
     }
     Optional<String> subject;
     try {
-      subject = sole(source.subjectsOf(event));
+      subject = source.subjectOf(event);
     } catch (RuntimeException e) { // The event is stored, so its command must not fail.
       subject = Optional.of(UNKNOWN);
     }
@@ -99,12 +92,8 @@ public final class SnapshotSubjects {
 
   /** Calls {@link EventStore#saveSnapshot}. */
   public static CompletionStage<Void> save(EventStore store, StreamSnapshot<?> snapshot) {
-    if (store instanceof StreamEventStore) {
-      return store.saveSnapshot(snapshot);
-    }
-    Call call = new Call(store, snapshot.streamId(), snapshot.version());
-    // A hidden store could not be asked for the subjects of the events.
-    call.originals.add(call.isHidden ? orWith(snapshot, Stream.of(UNKNOWN)) : snapshot);
+    Call call = new Call(snapshot.streamId(), snapshot.version());
+    call.originals.add(snapshot);
     return call.run(SAVES, () -> store.saveSnapshot(snapshot));
   }
 
@@ -114,15 +103,12 @@ public final class SnapshotSubjects {
    * @throws RejectedException if a service could not determine its subject
    */
   static StreamSnapshot<?> onSave(StreamSnapshot<?> arrived) {
-    Stream<String> subjects =
-        SAVES.stream()
-            .flatMap(call -> call.originals.stream().filter(sent -> call.matches(sent, arrived)))
-            .flatMap(sent -> Stream.ofNullable(sent.subject()));
-    StreamSnapshot<?> snapshot = orWith(arrived, subjects);
+    StreamSnapshot<?> snapshot =
+        withSubjectOf(arrived, SAVES.stream().flatMap(call -> call.originals.stream()));
     if (UNKNOWN.equals(snapshot.subject())) {
       throw new RejectedException(
           arrived.streamId(),
-          "the snapshot '%s' of stream '%s' was not taken: its subject is empty or unknown; a wrapper of the store must pass subjects and config() on, and the function for subjects must accept every event"
+          "the snapshot '%s' of stream '%s' was not taken: its subject is empty or unknown; a wrapper of the store must pass subjects on, and the function for subjects must accept every event"
               .formatted(arrived.name(), arrived.streamId()));
     }
     return snapshot;
@@ -134,33 +120,34 @@ public final class SnapshotSubjects {
     if (store instanceof StreamEventStore) {
       return store.readSnapshot(stream, name, schemaVersion);
     }
-    Call call = new Call(store, streamId, stream.version());
+    Call call = new Call(streamId, stream.version());
     return call.run(READS, () -> store.readSnapshot(stream, name, schemaVersion))
-        .thenApply(found -> found.<StreamSnapshot<?>>map(arrived -> asStored(call, arrived)));
-  }
-
-  private static StreamSnapshot<?> asStored(Call read, StreamSnapshot<?> arrived) {
-    return orWith(
-        arrived,
-        read.originals.stream()
-            .filter(stored -> read.matches(arrived, stored))
-            .flatMap(stored -> Stream.ofNullable(stored.subject())));
+        .thenApply(found ->
+            found.<StreamSnapshot<?>>map(arrived -> withSubjectOf(arrived, call.originals.stream())));
   }
 
   /** Shows a snapshot that a store has read to the calls that may have asked for it. */
   static void onRead(StreamInfo stream, StreamSnapshot<?> stored) {
-    if (stored.subject() != null) {
-      READS.stream()
-          .filter(
-              call -> call.version == stream.version() || call.destination.hasId(stream.streamId()))
-          .forEach(call -> call.originals.add(stored));
-    }
+    READS.stream()
+        .filter(call -> call.version == stream.version() || call.streamId.equals(stream.streamId()))
+        .forEach(call -> call.originals.add(stored));
   }
 
-  private static StreamSnapshot<?> orWith(StreamSnapshot<?> snapshot, Stream<String> subjects) {
+  @SuppressWarnings("ReferenceEquality")
+  private static StreamSnapshot<?> withSubjectOf(
+      StreamSnapshot<?> snapshot, Stream<StreamSnapshot<?>> originals) {
     if (snapshot.subject() != null) {
       return snapshot;
     }
+    var alike = originals.filter(one -> one.version() == snapshot.version()).toList();
+    var same =
+        alike.stream()
+            .filter(
+                one -> one.state() == snapshot.state() || one.streamId().equals(snapshot.streamId()))
+            .toList();
+    Stream<String> subjects =
+        (same.isEmpty() ? alike.stream().filter(one -> one.name().equals(snapshot.name())) : same.stream())
+            .flatMap(one -> Stream.ofNullable(one.subject()));
     return new StreamSnapshot<>(
         snapshot.streamId(),
         snapshot.name(),

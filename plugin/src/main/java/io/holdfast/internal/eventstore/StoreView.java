@@ -3,7 +3,6 @@ package io.holdfast.internal.eventstore;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ForwardingEventStore;
-import io.holdfast.internal.entity.Streams;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,24 +36,6 @@ public record StoreView(
     return new StoreView(store, wrappers, shares ? sender : null);
   }
 
-  public static boolean isWrapper(EventStore store) {
-    return !(store instanceof StreamEventStore);
-  }
-
-  /** The first store that is not a {@link ForwardingEventStore}. */
-  static EventStore innermost(EventStore store) {
-    EventStore inner = store;
-    while (inner instanceof ForwardingEventStore wrapper) {
-      inner = wrapper.delegate();
-    }
-    return inner;
-  }
-
-  /** False if the innermost store is not one of Holdfast, so that its backend is unknown. */
-  public static boolean wrapsAnother(EventStore store, Object backend) {
-    return innermost(store) instanceof StreamEventStore own && !own.backend().equals(backend);
-  }
-
   public static boolean allowsSharedAppends(EventStore store) {
     return store instanceof ForwardingEventStore wrapper
         ? wrapper.allowsSharedAppends()
@@ -62,7 +43,7 @@ public record StoreView(
   }
 
   @SuppressWarnings("ReferenceEquality")
-  public static EventStore forCaller(EventStore store) {
+  private static EventStore forCaller(EventStore store) {
     if (!(store instanceof ForwardingEventStore wrapper)) {
       return store;
     }
@@ -96,10 +77,5 @@ public record StoreView(
     return sender instanceof StreamEventStore own
         ? Optional.of(own.appendTimeout())
         : Optional.empty();
-  }
-
-  /** The backend, which all views of one store share; {@code null} if it cannot be found. */
-  public @Nullable Streams streams() {
-    return Destination.streamsOf(store).orElse(null);
   }
 }

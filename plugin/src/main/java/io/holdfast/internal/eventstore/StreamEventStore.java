@@ -16,7 +16,6 @@ import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.FeedEvent;
-import io.holdfast.eventstore.ForwardingEventStore.Append;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.ReadStreamOptions;
@@ -33,6 +32,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.entity.ActorStreams;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
@@ -63,13 +63,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All of them reach storage through {@link Streams}, so the same code serves the store on
  * Cassandra and the test kit's store in memory. Thread-safe.
- *
- * <p>An application may wrap the store, for example in a proxy. Two hooks serve such wrappers.
- * {@code Destination.reach} reports this store to code that is looking for the store behind a
- * wrapper, and otherwise does nothing. While a call through a wrapper is in flight, appends pass
- * through the {@link AppendWatcher}, which finds out which of them belongs to that call.
  */
-final class StreamEventStore implements EventStore {
+final class StreamEventStore implements EventStore, StoreInternals {
   private final String config;
   private final Streams streams;
   private final EventCodec codec;
@@ -168,7 +163,6 @@ final class StreamEventStore implements EventStore {
 
   @Override
   public String config() {
-    Destination.reach(this, Optional.empty());
     return config;
   }
 
@@ -180,6 +174,16 @@ final class StreamEventStore implements EventStore {
   @Override
   public Map<String, Integer> knownTypes() {
     return codec.serializer().knownTypes();
+  }
+
+  @Override
+  public boolean readsActors() {
+    return streams instanceof ActorStreams;
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> blindSpot(FeedFilter filter) {
+    return streams.stored().blindSpot(filter);
   }
 
   @Override
@@ -288,15 +292,7 @@ final class StreamEventStore implements EventStore {
   @Override
   public CompletionStage<AppendOutcome> tryAppend(AppendBatchInput input) {
     requireNonNull(input, "input");
-    AppendWatcher watcher = AppendWatcher.active();
-    if (watcher == null) {
-      return Stages.unwrapped(send(input));
-    }
-    Append widened = all -> send(input).thenApply(one -> AppendOutcomes.of(input.streamId(), one));
-    return Stages.unwrapped(
-        watcher
-            .arrived(streams, AppendToStreams.of(input), widened)
-            .thenApply(AppendOutcomes::ofOnlyStream));
+    return Stages.unwrapped(send(input));
   }
 
   /**
@@ -334,10 +330,7 @@ final class StreamEventStore implements EventStore {
   @Override
   public CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
     requireNonNull(input, "input");
-    AppendWatcher watcher = AppendWatcher.active();
-    return watcher == null
-        ? Stages.unwrapped(sendAll(input))
-        : watcher.arrived(streams, input, this::sendAll);
+    return Stages.unwrapped(sendAll(input));
   }
 
   private CompletionStage<AppendAllOutcome> sendAll(AppendToStreams given) {
@@ -370,7 +363,6 @@ final class StreamEventStore implements EventStore {
   @Override
   public Source<StreamDomainEvent<?>, NotUsed> streamEvents(
       String streamId, ReadStreamOptions options) {
-    Destination.reach(this, Optional.ofNullable(streamId));
     return reads.streamEvents(streamId, options);
   }
 
@@ -536,13 +528,5 @@ final class StreamEventStore implements EventStore {
               return infos.info(streamId, consistency).thenApply(answer);
             });
     return Stages.unwrapped(answered);
-  }
-
-  Optional<String> subjectOf(StreamDomainEvent<?> event) {
-    return codec.subjectOf(event);
-  }
-
-  boolean encrypts(String streamId, NewEvent<?> event) {
-    return codec.encrypts(streamId, event);
   }
 }

@@ -1,23 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.supplyAsync;
+
+import com.typesafe.config.ConfigFactory;
+import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendBatchResult;
+import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamMetadata;
-import java.lang.reflect.Method;
+import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.entity.EventStoreSettings;
+import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.AppendOutcomes;
+import io.holdfast.internal.eventstore.StoreBuilder;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -34,20 +46,40 @@ final class ListStore {
   private long firstVersion = 1;
 
   EventStore store() {
-    return (EventStore)
-        Proxy.newProxyInstance(
-            EventStore.class.getClassLoader(),
-            new Class<?>[] {EventStore.class},
-            (proxy, method, arguments) -> call(method, arguments));
-  }
+    // The service itself sends only empty appends there, which bring earlier events into the feed.
+    InvocationHandler claims =
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "append" -> completedFuture(new StreamReply.Appended(0, 0));
+              case "hasEnded" -> false;
+              default ->
+                  method.isDefault()
+                      ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                      : completedFuture(null);
+            };
+    Streams streams =
+        (Streams)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Streams.class}, claims);
+    var settings = EventStoreSettings.of(ConfigFactory.load());
+    return new ForwardingEventStore(StoreBuilder.over(settings, clock -> streams).start()) {
+      @Override
+      public ForwardingEventStore withDelegate(EventStore view) {
+        return this;
+      }
 
-  private CompletionStage<?> call(Method method, Object[] arguments) {
-    return CompletableFuture.supplyAsync(() ->
-        switch (method.getName()) {
-          case "readStream" -> read((ReadStreamOptions) arguments[1]);
-          case "appendBatch" -> append((AppendBatchInput) arguments[0]);
-          default -> throw new UnsupportedOperationException(method.getName());
-        });
+      @Override
+      public CompletionStage<ReadStreamResult> readStream(
+          String streamId, ReadStreamOptions options, long pageBytes) {
+        return supplyAsync(() -> read(options));
+      }
+
+      @Override
+      public CompletionStage<AppendAllOutcome> onAppend(AppendToStreams input, Append next) {
+        AppendBatchInput batch = input.batches().getFirst();
+        return supplyAsync(() -> AppendOutcomes.stored(Map.of(batch.streamId(), write(batch))));
+      }
+    };
   }
 
   private synchronized ReadStreamResult read(ReadStreamOptions options) {
@@ -61,12 +93,7 @@ final class ListStore {
         to);
   }
 
-  private synchronized AppendBatchResult append(AppendBatchInput input) {
-    if (input
-        .events()
-        .isEmpty()) { // It writes nothing, and only brings earlier events into the feed.
-      return new AppendBatchResult(List.of(), events.size());
-    }
+  private synchronized AppendBatchResult write(AppendBatchInput input) {
     appends.add(input);
     beforeAppend.run();
     if (failure != null) {

@@ -6,7 +6,6 @@ import static io.holdfast.eventstore.tracing.RecordedSpans.CALLER_SPAN;
 import static io.holdfast.eventstore.tracing.RecordedSpans.TRACE;
 import static io.holdfast.eventstore.tracing.ScriptedStore.failure;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.OptionalLibrary;
 import io.holdfast.eventstore.AppendAllOutcome;
@@ -322,7 +321,7 @@ class TracedAppendsTest {
   void aDefectIsAnErrorAndPassedOn() {
     IllegalStateException defect = new IllegalStateException("defect");
     assertThat(failure(tracing(failing(defect)).tryAppend(INPUT))).isSameAs(defect);
-    assertThatThrownBy(() -> tracing(new ScriptedStore(defect)).append(INPUT)).isSameAs(defect);
+    assertThat(failure(tracing(new ScriptedStore(defect)).append(INPUT))).isSameAs(defect);
     assertThat(spans.ended())
         .hasSize(2)
         .allSatisfy(span -> {

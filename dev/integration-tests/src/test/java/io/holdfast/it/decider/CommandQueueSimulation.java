@@ -29,11 +29,11 @@ import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StateSnapshots;
 import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.it.fixtures.TestProxies;
 import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -75,8 +75,6 @@ final class CommandQueueSimulation {
   /** Each breaks a fact on which the queue relies. */
   enum Bug {
     NONE(""),
-    /** A mistake of the application, which the service must correct. */
-    WRAPPER_DENIES_AN_APPEND(""),
     APPENDS_AT_ANY_VERSION("state of an event"),
     LOSES_COMMAND_IDS("calls that stored one id"),
     SHARES_THROUGH_A_WRAPPER("SecurityException"),
@@ -227,10 +225,7 @@ final class CommandQueueSimulation {
 
   private CommandService<Order, Calls, Noted> newService(int node) {
     EventStore delayed =
-        (EventStore)
-            Proxy.newProxyInstance(
-                EventStore.class.getClassLoader(),
-                new Class<?>[] {EventStore.class},
+        TestProxies.of(store,
                 (proxy, method, arguments) -> request(node, method, arguments));
     EventStore sharing =
         bug == Bug.SHARES_THROUGH_A_WRAPPER
@@ -320,8 +315,6 @@ final class CommandQueueSimulation {
     byCall.forEach((call, events) -> addToModel(calls.get(call), events));
     if (fault > 3) {
       answer.complete(batches.size() == 1 ? result.get(STREAM) : result);
-    } else if (bug == Bug.WRAPPER_DENIES_AN_APPEND) {
-      answer.completeExceptionally(new UnavailableException(STREAM, ""));
     } else {
       answer.completeExceptionally(new UnknownOutcomeException(STREAM, ""));
     }
@@ -332,12 +325,6 @@ final class CommandQueueSimulation {
       case SHARED_COMMIT_CHECKS_ONE_STREAM ->
           isSharedCommit && !input.streamId().equals(STREAM)
               ? input.withExpectedVersion(ExpectedVersion.any())
-              : input;
-      // With its own condition object, the service would learn the true outcome from the store.
-      case WRAPPER_DENIES_AN_APPEND ->
-          input.expectedVersion() instanceof ExpectedVersion.Exactly own
-              ? input.withExpectedVersion(
-                  new ExpectedVersion.Exactly(own.version(), own.firstVersion()))
               : input;
       case APPENDS_AT_ANY_VERSION -> input.withExpectedVersion(ExpectedVersion.any());
       case LOSES_COMMAND_IDS ->

@@ -7,7 +7,6 @@ import io.holdfast.it.decider.CommandQueueSimulation.Bug;
 import io.holdfast.it.decider.CommandQueueSimulation.States;
 import io.holdfast.it.fixtures.Seeds;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -36,19 +35,8 @@ class CommandQueueSimulationTest {
     }
   }
 
-  /** In some runs, the stream is deleted before the service can look for the append. */
-  @Test
-  void correctsAWrapperThatCallsAStoredAppendUnavailable() {
-    for (int seed = 0; seed < 20; seed++) {
-      new CommandQueueSimulation(seed, States.IMMUTABLE, Bug.WRAPPER_DENIES_AN_APPEND).run();
-    }
-  }
-
   @ParameterizedTest
-  @EnumSource(
-      value = Bug.class,
-      names = {"NONE", "WRAPPER_DENIES_AN_APPEND"},
-      mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(value = Bug.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
   void findsAPlantedBug(Bug bug) {
     assertThatThrownBy(
             () -> {

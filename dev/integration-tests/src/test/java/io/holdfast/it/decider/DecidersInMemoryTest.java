@@ -24,10 +24,10 @@ import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.it.fixtures.Account;
 import io.holdfast.it.fixtures.Account.Deposited;
 import io.holdfast.it.fixtures.Account.Post;
+import io.holdfast.it.fixtures.TestProxies;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.holdfast.testkit.TestClock;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -66,10 +66,7 @@ class DecidersInMemoryTest {
   }
 
   private EventStore watched() {
-    return (EventStore)
-        Proxy.newProxyInstance(
-            EventStore.class.getClassLoader(),
-            new Class<?>[] {EventStore.class},
+    return TestProxies.of(store,
             (proxy, method, arguments) -> {
               if (method.getName().equals("readStream") && arguments[0].equals(OTHER)) {
                 beforeRead.run();

@@ -25,9 +25,9 @@ import io.holdfast.it.decider.CourseSubscriptionsTest.Subscription;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Seeds;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestProxies;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.CassandraExtension;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -90,10 +90,7 @@ class SharedStreamsTest {
 
   /** The store, which also notes the conflicts that its callers get. */
   private EventStore noting(EventStore store) {
-    return (EventStore)
-        Proxy.newProxyInstance(
-            EventStore.class.getClassLoader(),
-            new Class<?>[] {EventStore.class},
+    return TestProxies.of(store,
             (proxy, method, arguments) -> {
               Object result = method.invoke(store, arguments);
               if (method.getName().equals("appendBatch")) {

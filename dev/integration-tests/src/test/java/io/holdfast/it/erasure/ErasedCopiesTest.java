@@ -4,7 +4,6 @@ package io.holdfast.it.erasure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.EventStore;
@@ -14,7 +13,6 @@ import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.TenantStore;
-import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.MasterKey;
 import io.holdfast.test.Patience;
@@ -26,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An erasure also reaches copies of a name that the store cannot see. */
@@ -93,27 +90,6 @@ class ErasedCopiesTest {
 
     assertThat(get(writer.load(STREAM)).state()).isEmpty();
     assertThat(get(reader.load(STREAM)).state()).isEmpty();
-  }
-
-  @Test
-  @Tag("slow")
-  @Tag("store")
-  void aStateEndsAlthoughTheWrapperAlsoHidesItsStore() {
-    EventStore hidden =
-        Wrapper.proxy(
-            EventStore.class,
-            (self, method, arguments) ->
-                switch (method.getName()) {
-                  case "streamEvents" -> throw new UnsupportedOperationException();
-                  case "config" -> "";
-                  default -> Wrapper.call(store, method, arguments);
-                });
-    var service = withoutSubjects(hidden);
-    get(service.handle(STREAM, ANN));
-
-    get(store.subjects().erase("ann"));
-
-    await().until(() -> get(service.load(STREAM)).state().isEmpty());
   }
 
   @Test

@@ -28,6 +28,7 @@ import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.OrderCounts;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestProxies;
 import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.jdbc.JdbcReadModelBuilder;
@@ -373,8 +374,8 @@ class ErasureGuideTest {
     OrderCounts counts = new OrderCounts("unused", Runnable::run);
     DurableSubscriptionBuilder plain = DurableSubscription.named(name);
     EventStore wrapped =
-        Wrapper.proxy(
-            EventStore.class, (self, method, values) -> Wrapper.call(store, method, values));
+        TestProxies.of(
+            store, (self, method, values) -> Wrapper.call(store, method, values));
     List<ThrowingCallable> starts =
         List.of(
             () -> plain.start(store, CompletableFuture::completedFuture),

@@ -342,7 +342,7 @@ class SearchTest {
     for (EventStore wrapper :
         List.of(
             tenant,
-            Wrapper.MINIMAL.around(store),
+            Wrapper.PROXY.around(store),
             TracingEventStore.of(tenant, OpenTelemetry.noop()))) {
       assertThat(failure(search.readPage(wrapper), RejectedException.class))
           .hasMessageContaining("would bypass");

@@ -5,7 +5,6 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
@@ -24,11 +23,11 @@ import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.jdbc.TransactionRunner;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
@@ -195,25 +194,10 @@ class DefaultStartTest {
     get(renamed.stopped());
   }
 
-  private EventStore proxy(boolean forwardsConfig) {
-    return (EventStore)
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {EventStore.class},
-            (self, method, values) ->
-                !forwardsConfig && method.getName().equals("config")
-                    ? "holdfast"
-                    : method.invoke(store, values));
-  }
-
   @Test
-  void findsTheStoreBehindAWrapperOrNamesTheRemedy() {
-    get(caughtUp(proxy(/* forwardsConfig= */ true), "wrapped").stop());
+  void findsTheStoreBehindAWrapper() {
+    get(caughtUp(Wrapper.FORWARDING.around(store), "wrapped").stop());
     assertThat(handler.versions).containsExactly(1L, 2L);
-
-    assertThatThrownBy(() -> caughtUp(proxy(/* forwardsConfig= */ false), "hidden"))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContainingAll("config()", "ForwardingEventStore");
   }
 
   @Test

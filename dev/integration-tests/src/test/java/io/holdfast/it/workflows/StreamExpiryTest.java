@@ -25,6 +25,7 @@ import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.LoggedWarnings;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestProxies;
 import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.test.Patience;
@@ -126,8 +127,8 @@ class StreamExpiryTest {
     ids.forEach(id -> append(id, 10, 9));
     append("Cart|used", 0);
     EventStore racing =
-        Wrapper.proxy(
-            EventStore.class,
+        TestProxies.of(
+            store,
             (self, method, values) -> {
               if (method.getName().equals("deleteStream") && values[0].equals("Cart|raced")) {
                 append("Cart|raced", 0);

@@ -14,6 +14,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestProxies;
 import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.it.workflows.Doors.Visit;
 import io.holdfast.serialization.EventSerializer;
@@ -90,8 +91,8 @@ class WorkflowRestoreTest {
     EventStore lost =
         InMemoryEventStore.builder(node.system()).clock(clock).serializer(SERIALIZER).start();
     EventStore view =
-        Wrapper.proxy(
-            EventStore.class,
+        TestProxies.of(
+            store,
             (self, method, arguments) -> {
               Object first = arguments == null ? "" : arguments[0];
               String id =

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestProxies;
 import io.holdfast.it.workflows.Doors.Visit;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -22,7 +23,6 @@ import io.holdfast.workflows.WorkflowEvent;
 import io.holdfast.workflows.Workflows;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -202,9 +202,7 @@ abstract class WorkflowsFixture {
                 }
               });
         };
-    return (EventStore)
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(), new Class<?>[] {EventStore.class}, handler);
+    return TestProxies.of(store, handler);
   }
 
   static List<String> warningsDuring(Runnable work) {

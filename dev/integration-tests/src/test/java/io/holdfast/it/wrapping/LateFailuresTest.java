@@ -3,23 +3,18 @@ package io.holdfast.it.wrapping;
 
 import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
-import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendEventInput;
-import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.eventstore.ReadStreamOptions;
-import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
@@ -34,9 +29,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,152 +91,16 @@ class LateFailuresTest extends OnBothStores {
     assertThat(tally.decisions).as("two commands per transaction").hasValue(6);
   }
 
-  @Test
-  void aCommandThroughAProxyIsAcceptedAndStoredOnce() {
-    Tally tally =
-        new Tally(
-            Wrapper.proxy(
-                EventStore.class,
-                (self, method, arguments) ->
-                    method.getName().equals("appendBatch")
-                        ? completedFuture((AppendBatchInput) arguments[0])
-                            .thenComposeAsync(store::appendBatch)
-                            .thenCompose(this::failingAudit)
-                        : Wrapper.call(store, method, arguments)));
-    assertThat(get(tally.service.handle(stream, new Marked(1))).version()).isEqualTo(1);
-    assertDecidedAndStored(tally, 1);
-  }
-
-  private <I> EventStore proxy(String name, Class<I> type, Function<I, CompletionStage<?>> call) {
-    return Wrapper.proxy(
-        EventStore.class,
-        (self, method, arguments) ->
-            method.getName().equals(name)
-                ? completedFuture(type.cast(arguments[0])).thenComposeAsync(call::apply)
-                : Wrapper.call(store, method, arguments));
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void typedStreamsAcknowledgeAnAppendThatAnOverridingWrapperRefusesTooLate(boolean blocks) {
-    EventStore overriding =
-        new Wrapper.Checking(store, batch -> {}, /* shares= */ false) {
-          @Override
-          public CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput given) {
-            return audited(super.appendBatch(given));
-          }
-
-          @Override
-          public CompletionStage<AppendOutcome> tryAppend(AppendBatchInput given) {
-            return audited(store.tryAppend(given));
-          }
-
-          private <T> CompletionStage<T> audited(CompletionStage<T> sent) {
-            CompletionStage<T> both = sent.thenCompose(done -> failingAudit(done));
-            return blocks ? completedFuture(both.toCompletableFuture().join()) : both;
-          }
-        };
-    var tallies = overriding.streams("Tally", Marked.class);
-    String id = UUID.randomUUID().toString();
-
-    assertThat(get(tallies.append(id, new Marked(1))).currentVersion()).isEqualTo(1);
-    assertThat(get(tallies.tryAppend(id, new Marked(2))).orThrow().currentVersion()).isEqualTo(2);
-    assertThat(get(tallies.tryAppend(id, 0, new Marked(3))).writeStatus())
-        .isEqualTo(WriteStatus.NOT_STORED);
-  }
-
-  private CompletionStage<AppendBatchResult> appendFirstThrough(
-      Function<AppendBatchInput, CompletionStage<AppendBatchResult>> override) {
-    EventStore overriding =
-        new Wrapper.Checking(store, batch -> {}, /* shares= */ false) {
-          @Override
-          public CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput given) {
-            return override.apply(given);
-          }
-        };
-    return overriding
-        .streams("Tally", Marked.class)
-        .append(stream.substring("Tally|".length()), 0, new Marked(1));
-  }
-
-  @Test
-  void aConflictCountsAlthoughAMirrorHasStoredTheEvents() {
-    EventStore mirror = InMemoryEventStore.of(Marked.class);
-    get(store.appendBatch(input));
-    failure(
-        appendFirstThrough(
-            given -> mirror.appendBatch(given).thenCompose(copied -> store.appendBatch(given))),
-        ConcurrencyException.class);
-  }
-
-  @Test
-  void aRenamedAppendIsNotCalledAConflict() {
-    failure(
-        appendFirstThrough(given ->
-            store
-                .appendBatch(
-                    new AppendBatchInput(
-                        stream + "-of-tenant", given.events(), given.expectedVersion()))
-                .thenCompose(this::failingAudit)),
-        UnknownOutcomeException.class);
-  }
-
-  @Test
-  void typedStreamsIgnoreTheResultOfAnotherAppend() {
-    AppendBatchInput entry = AppendBatchInput.of(audit, input.events());
-    var result =
-        appendFirstThrough(
-            given -> store.appendBatch(given).thenCompose(own -> store.appendBatch(entry)));
-    assertThat(get(result).events().get(0).streamId()).isEqualTo(stream);
-  }
-
-  private CompletionStage<?> appendCopy(AppendBatchInput given) {
-    long version = ((ExpectedVersion.Exactly) given.expectedVersion()).version();
-    return store.appendBatch(given.withExpectedVersion(version));
-  }
-
-  @Test
-  void aCommandThatAProxyRebuildsIsStoredOnce() {
-    Tally tally =
-        new Tally(
-            proxy(
-                "appendBatch",
-                AppendBatchInput.class,
-                given -> appendCopy(given).thenCompose(this::failingAudit)));
-    assertThat(failure(tally.service.handle(stream, new Marked(1)), UnknownOutcomeException.class))
-        .hasMessageContainingAll(audit, "ExpectedVersion");
-    assertDecidedAndStored(tally, 1);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aCommandThatAProxyRebuildsIsRetriedIfItIsNotStored(boolean hasRival) {
-    AtomicBoolean isFirst = new AtomicBoolean(true);
-    Function<AppendBatchInput, CompletionStage<?>> conflicting =
-        given ->
-            hasRival
-                ? store.appendBatch(input).thenCompose(rival -> appendCopy(given))
-                : failingAudit(given);
-    Tally tally =
-        new Tally(
-            proxy(
-                "appendBatch",
-                AppendBatchInput.class,
-                given -> isFirst.getAndSet(false) ? conflicting.apply(given) : appendCopy(given)));
-    assertThat(get(tally.service.handle(stream, new Marked(1))).version())
-        .isEqualTo(hasRival ? 2 : 1);
-  }
-
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void aPartOfATransactionDoesNotCountAsAllOfIt(int part) {
     Tally tally =
         new Tally(
-            proxy(
-                "appendAll",
-                AppendToStreams.class,
-                given ->
-                    store.appendBatch(given.batches().get(part)).thenCompose(this::failingAudit)));
+            wrapper(
+                false,
+                (given, next) ->
+                    next.send(AppendToStreams.of(given.batches().get(part)))
+                        .thenCompose(this::failingAudit)));
     failure(
         tally
             .service
@@ -265,14 +122,6 @@ class LateFailuresTest extends OnBothStores {
                     .thenCompose(
                         noted -> failedFuture(new RejectedException(stream, "forbidden"))));
     assertThat(get(guard.tryAppend(input)).writeStatus()).isEqualTo(WriteStatus.UNKNOWN);
-  }
-
-  @Test
-  void anAppendThatBypassesNextIsAcknowledged() {
-    EventStore careless =
-        wrapper(false, (given, next) -> store.tryAppendAll(given).thenCompose(this::failingAudit));
-    assertThat(get(careless.tryAppend(input)).writeStatus()).isEqualTo(WriteStatus.STORED);
-    assertThat(get(store.getStreamVersion(stream))).isEqualTo(1);
   }
 
   @Test
@@ -393,59 +242,6 @@ class LateFailuresTest extends OnBothStores {
     get(tally.service.handle(stream, new Marked(1)));
     get(store.appendBatch(input));
     assertThat(get(tally.service.handle(stream, new Marked(2))).version()).isEqualTo(3);
-  }
-
-  @Test
-  void theMirrorOfAProxyAcknowledgesNoRefusedAppend() {
-    EventStore mirror = InMemoryEventStore.of(Marked.class);
-    EventStore refusing =
-        proxy(
-            "appendBatch",
-            AppendBatchInput.class,
-            given ->
-                mirror
-                    .appendBatch(given)
-                    .thenCompose(done -> failedFuture(new RejectedException(stream, "forbidden"))));
-    failure(new Tally(refusing).service.handle(stream, new Marked(1)), RejectedException.class);
-    EventStore outer = new Wrapper.Checking(refusing, batch -> {}, /* shares= */ false);
-    failure(outer.appendBatch(input), RejectedException.class);
-  }
-
-  @Test
-  void aCommandIsRetriedIfOnlyTheMirrorOfAProxyHasStoredIt() {
-    EventStore mirror = InMemoryEventStore.of(Marked.class);
-    Tally tally =
-        new Tally(
-            proxy(
-                "appendBatch",
-                AppendBatchInput.class,
-                given -> mirror.tryAppend(given).thenCompose(done -> store.appendBatch(given))));
-    get(tally.service.handle(stream, new Marked(1)));
-    get(store.appendBatch(input));
-    assertThat(get(tally.service.handle(stream, new Marked(2))).version()).isEqualTo(3);
-  }
-
-  @Test
-  void aCommandThatIsRoutedToAnotherStoreIsStoredOnce() {
-    EventStore tenant = InMemoryEventStore.of(Marked.class);
-    Tally tally =
-        new Tally(
-            new Wrapper.Checking(store, batch -> {}, /* shares= */ false) {
-              @Override
-              public CompletionStage<AppendAllOutcome> onAppend(
-                  AppendToStreams given, Append next) {
-                return tenant.tryAppendAll(given).thenCompose(done -> failingAudit(done));
-              }
-
-              @Override
-              public CompletionStage<ReadStreamResult> readStream(
-                  String streamId, ReadStreamOptions options, long pageBytes) {
-                return tenant.readStream(streamId, options, pageBytes);
-              }
-            });
-    failure(tally.service.handle(stream, new Marked(1)), UnknownOutcomeException.class);
-    assertThat(get(tenant.getStreamVersion(stream))).isEqualTo(1);
-    assertThat(tally.decisions).hasValue(1);
   }
 
   private EventStore answeringWithAuditOf(Marked entry) {

@@ -3,9 +3,7 @@ package io.holdfast.it.wrapping;
 
 import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
-import static io.holdfast.it.fixtures.Wrapper.withoutSources;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -19,7 +17,6 @@ import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
-import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnreadableEventException;
@@ -34,8 +31,8 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.StoreBuilder;
-import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TenantStore;
 import io.holdfast.it.fixtures.TenantStore.Count;
@@ -313,20 +310,6 @@ class WrappedCommandsTest {
         .withMessageContaining("the same store");
   }
 
-  @Test
-  void aWrapperThatHidesItsStoreLeaksNothing() {
-    EventStore hidden = withoutSources(Wrapper.MINIMAL.around(encrypting));
-    assertThat(failure(transaction(plain, hidden, PERSONAL), RejectedException.class))
-        .hasMessageContaining("config()");
-    failure(
-        transaction(withoutSources(Wrapper.MINIMAL.around(plain)), encrypting, PERSONAL),
-        RejectedException.class);
-    get(transaction(hidden, hidden, PERSONAL));
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> transaction(plain, withoutSources(encrypting), PUBLIC))
-        .withMessageContaining("another EventStore");
-  }
-
   private CommandService<Told, Count, Told> withSnapshots(EventStore store) {
     return service(store).withSnapshots(EVERY_SECOND);
   }
@@ -377,28 +360,6 @@ class WrappedCommandsTest {
     assertThat(awaitSnapshot(2).subject()).isNull();
   }
 
-  private static EventStore hiding(EventStore store) {
-    EventStore inner = withoutSources(store);
-    return Wrapper.proxy(
-        EventStore.class,
-        (self, method, arguments) ->
-            method.getName().equals("config") ? "" : Wrapper.call(inner, method, arguments));
-  }
-
-  @Test
-  void aHiddenStoreRefusesASnapshotWithoutASubjectOnlyIfItEncrypts() {
-    TenantStore tenant = new TenantStore(hiding(encrypting), TenantStore.Loss.EVENTS);
-    tell(withSnapshots(tenant), PERSONAL, PUBLIC);
-    assertThat(failure(get(tenant.firstSave), RejectedException.class))
-        .hasMessageContaining("config()");
-    assertThat(tenantsSnapshot()).isEmpty();
-
-    TenantStore unencrypted = new TenantStore(hiding(plain), TenantStore.Loss.EVENTS);
-    get(withSnapshots(unencrypted).handle(other, PUBLIC));
-    get(withSnapshots(unencrypted).handle(other, PUBLIC));
-    get(get(unencrypted.firstSave));
-  }
-
   @Test
   void aSubscriptionHearsOfErasuresThroughWrappedSubjects() {
     EventStore tenant = new TenantStore(encrypting, TenantStore.Loss.SAVES);
@@ -419,7 +380,7 @@ class WrappedCommandsTest {
   @ParameterizedTest
   @EnumSource(Wrapper.class)
   void aBusyServiceAsksForItsTurn(Wrapper wrapper) {
-    Streams real = requireNonNull(StoreView.of(plain).streams());
+    Streams real = Destination.streamsOf(plain);
     List<Object> locked = new CopyOnWriteArrayList<>();
     Streams watched =
         Wrapper.proxy(

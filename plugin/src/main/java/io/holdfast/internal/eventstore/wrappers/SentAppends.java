@@ -7,16 +7,14 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
-import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ForwardingEventStore;
+import io.holdfast.eventstore.ForwardingEventStore.Append;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.WriteStatus;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.AppendOutcomes;
-import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.Refusals;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,26 +34,15 @@ import org.slf4j.LoggerFactory;
  * <p>For example, a wrapper sends a command's events on, and then appends to an audit stream. If
  * the conflict of that second append reached the command, it would be decided and stored again.
  */
-class SentAppends {
+public final class SentAppends {
   private static final Logger LOG = LoggerFactory.getLogger(SentAppends.class);
 
-  final List<String> streamIds;
-  final AppendToStreams call;
+  private final List<String> streamIds;
+  private final AppendToStreams call;
 
-  /**
-   * @param outcome empty if the append has failed with an exception of the application
-   * @param isMirrored may call the wrapper, so it is asked only about a write that contradicts it
-   */
-  private record Sent(
-      CompletionStage<Optional<AppendAllOutcome>> outcome, BooleanSupplier isMirrored) {
-    CompletionStage<Optional<AppendAllOutcome>> ownOutcome() {
-      return outcome.thenApply(
-          done -> done.filter(one -> !(mayHaveWritten(one) && isMirrored.getAsBoolean())));
-    }
-  }
-
+  /** An outcome is empty if its append has failed with an exception of the application. */
   @GuardedBy("this")
-  private final List<Sent> sent = new ArrayList<>();
+  private final List<CompletionStage<Optional<AppendAllOutcome>>> sent = new ArrayList<>();
 
   @GuardedBy("this")
   private boolean isRefused;
@@ -69,9 +55,19 @@ class SentAppends {
   @GuardedBy("this")
   private boolean isPartial;
 
-  SentAppends(AppendToStreams call) {
+  private SentAppends(AppendToStreams call) {
     this.streamIds = call.batches().stream().map(AppendBatchInput::streamId).toList();
     this.call = call;
+  }
+
+  /** Leads to {@code onAppend}. On both of its sides, refusals are values, and nothing is thrown. */
+  public static Append around(ForwardingEventStore wrapper, Append next) {
+    return input -> {
+      SentAppends sent = new SentAppends(input);
+      return sent.verified(
+          AppendOutcomes.outcomeOf(
+              input, given -> wrapper.onAppend(given, changed -> sent.send(changed, next))));
+    };
   }
 
   private static int eventsOf(AppendToStreams input, String streamId) {
@@ -81,27 +77,12 @@ class SentAppends {
         .sum();
   }
 
-  synchronized boolean isEmpty() {
-    return sent.isEmpty();
-  }
-
   private String streamId() {
     return streamIds.isEmpty() ? Refusals.ALL_STREAMS : streamIds.get(0);
   }
 
   /** Sends an append, unless the wrapper has refused the call. */
-  CompletionStage<AppendAllOutcome> send(AppendToStreams input, ForwardingEventStore.Append next) {
-    return send(input, next, /* isMirrored= */ () -> false);
-  }
-
-  /** The same for an append that has bypassed {@code next}, and may have reached any store. */
-  CompletionStage<AppendAllOutcome> send(
-      AppendToStreams input, ForwardingEventStore.Append next, EventStore wrapper, Object backend) {
-    return send(input, next, () -> new Destination(wrapper, streamId()).isOutside(backend));
-  }
-
-  private CompletionStage<AppendAllOutcome> send(
-      AppendToStreams input, ForwardingEventStore.Append next, BooleanSupplier isMirrored) {
+  private CompletionStage<AppendAllOutcome> send(AppendToStreams input, Append next) {
     CompletableFuture<Optional<AppendAllOutcome>> written = new CompletableFuture<>();
     synchronized (this) {
       if (isRefused) {
@@ -112,7 +93,7 @@ class SentAppends {
                     "a wrapper has already refused this append to stream '%s'; send it on before answering"
                         .formatted(streamId()))));
       }
-      sent.add(new Sent(written, isMirrored));
+      sent.add(written);
       for (AppendBatchInput own : call.batches()) {
         int events = eventsOf(input, own.streamId());
         isPartial |= events < own.events().size();
@@ -131,35 +112,11 @@ class SentAppends {
   }
 
   /** The wrapper's answer, unless the outcomes of the sent appends contradict it. */
-  CompletionStage<AppendAllOutcome> verified(CompletionStage<AppendAllOutcome> answer) {
+  private CompletionStage<AppendAllOutcome> verified(CompletionStage<AppendAllOutcome> answer) {
     CompletionStage<AppendAllOutcome> own =
         answer.thenCompose(outcome ->
             outcome instanceof AppendAllOutcome.Stored stored ? verifyStored(stored) : answer);
     return Stages.unwrapped(ifRefused(own, refusal -> verifyRefusal(own, refusal)));
-  }
-
-  /** Also makes a refusal unknown if an append that has bypassed this object may be stored. */
-  CompletionStage<AppendAllOutcome> verified(
-      CompletionStage<AppendAllOutcome> given,
-      Function<RuntimeException, CompletionStage<Boolean>> mayBeStored) {
-    CompletionStage<AppendAllOutcome> answer = verified(given);
-    return ifRefused(
-        answer,
-        refusal -> mayBeStored.apply(refusal).thenCompose(may -> may ? unknown(refusal) : answer));
-  }
-
-  private CompletionStage<AppendAllOutcome> unknown(RuntimeException refusal) {
-    return completedFuture(
-        AppendOutcomes.failed(
-            new UnknownOutcomeException(
-                streamId(),
-                "a wrapper has refused an append to stream '%s' (%s), but the events may be stored; let it refuse before it sends, pass the ExpectedVersion object on as it is, or use the 'next' of ForwardingEventStore.onAppend"
-                    .formatted(streamId(), refusal.getMessage()),
-                refusal)));
-  }
-
-  static boolean isAbout(RuntimeException refusal, List<String> streamIds) {
-    return !(refusal instanceof EventStoreException named) || streamIds.contains(named.streamId());
   }
 
   /** Replaces an answer that claims that nothing is stored. */
@@ -249,13 +206,13 @@ class SentAppends {
     return isDiverted;
   }
 
-  private synchronized List<Sent> sent() {
+  private synchronized List<CompletionStage<Optional<AppendAllOutcome>>> sent() {
     return List.copyOf(sent);
   }
 
   /** Waits for the appends in flight. */
   private CompletionStage<List<AppendAllOutcome>> outcomes() {
-    return Stages.results(sent(), Sent::ownOutcome)
+    return Stages.results(sent(), outcome -> outcome)
         .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
   }
 }

@@ -14,9 +14,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.async.Stages;
-import io.holdfast.internal.entity.ActorStreams;
-import io.holdfast.internal.entity.Streams;
-import io.holdfast.internal.eventstore.StoreView;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.subscription.handler.EventConsumer;
 import io.holdfast.internal.subscription.reading.Delivery;
 import java.util.ArrayList;
@@ -150,13 +148,7 @@ public final class Selection {
 
   /** A warning if the filter names only actors' streams in an event store, or the reverse. */
   public CompletionStage<Optional<String>> blindSpot() {
-    Streams streams = StoreView.of(store).streams();
-    return streams == null ? completedFuture(Optional.empty()) : streams.stored().blindSpot(own);
-  }
-
-  /** Whether a store has the events of persistent actors, in place of an event store's. */
-  public static boolean readsActors(EventStore store) {
-    return StoreView.of(store).streams() instanceof ActorStreams;
+    return Destination.internalsOf(store).blindSpot(own);
   }
 
   private boolean awaitsBuilds() {

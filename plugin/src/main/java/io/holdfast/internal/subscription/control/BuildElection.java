@@ -9,10 +9,10 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.builds.Build.Stored;
 import io.holdfast.internal.subscription.builds.BuildHistory;
-import io.holdfast.internal.subscription.builds.Selection;
 import io.holdfast.internal.subscription.control.HostingRule.Decision;
 import io.holdfast.internal.subscription.control.HostingRule.Evidence;
 import io.holdfast.internal.subscription.control.HostingRule.Life;
@@ -233,7 +233,7 @@ public final class BuildElection {
             /* request= */ 0, // A waiting operator announces the request again.
             local.storedBuild(before).filter(Stored::hasSkips).isPresent(),
             local.keepsNoPersonalData(),
-            Selection.readsActors(local.events()));
+            Destination.internalsOf(local.events()).readsActors());
     return local
         .store()
         .setBuild(local.name(), before.build(), next.text())

@@ -16,6 +16,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.StoreInternals;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.handler.EventHandling;
@@ -348,12 +349,14 @@ final class ModelLog {
     return (EventStore)
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
-            new Class<?>[] {EventStore.class},
+            new Class<?>[] {EventStore.class, StoreInternals.class},
             (self, method, values) ->
                 switch (method.getName()) {
                   case "knownTypes" ->
                       isNewBuild ? Map.of(OLD, 1, OTHER, 1, NEW, 1) : Map.of(OLD, 1, OTHER, 1);
                   case "typeChanges" -> List.of();
+                  case "readsActors" -> false;
+                  case "blindSpot" -> completedFuture(Optional.empty());
                   case "getStreamVersion" ->
                       machine.request(() -> (long) stream((String) values[0]).size());
                   case "findOffset" ->
