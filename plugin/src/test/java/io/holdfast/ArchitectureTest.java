@@ -34,11 +34,8 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.cycle_detection.CycleDetector;
 import com.tngtech.archunit.library.cycle_detection.Edge;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.eventstore.RetryUntilReady;
 import io.holdfast.internal.eventstore.StoreBuilder;
-import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.metrics.HoldfastMetrics;
 import java.util.List;
@@ -354,8 +351,6 @@ class ArchitectureTest {
     Set<List<String>> exempt =
         Set.of(
             List.of(EventStore.class.getName(), StoreBuilder.class.getName()),
-            List.of(EventStore.class.getName(), RetryUntilReady.class.getName()),
-            List.of(ForwardingEventStore.class.getName(), StoreView.class.getName()),
             List.of(FeedOffset.class.getName(), FeedPosition.class.getName()));
     List<Edge<String>> edges =
         classes.stream()

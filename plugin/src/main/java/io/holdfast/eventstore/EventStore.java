@@ -1,23 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore;
 
-import static java.util.Objects.requireNonNull;
-
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.eventstore.RetryUntilReady;
 import io.holdfast.internal.eventstore.StoreBuilder;
-import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
-import io.holdfast.serialization.TypeChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -109,17 +102,11 @@ public interface EventStore {
    * and {@code max-read-bytes} in {@code holdfast.event-store}, even if the options have a higher
    * limit.
    *
-   * <p>The default implementation ignores the size, and reads 10,000 events unless the options have
-   * a limit. So a decorator should pass this call on.
-   *
    * @param pageBytes the size of events at which the page ends; at least 1. A single event may be
    *     larger
    */
-  default CompletionStage<ReadStreamResult> readStream(
-      String streamId, ReadStreamOptions options, long pageBytes) {
-    int limit = requireNonNull(options, "options").limit().orElse(10_000);
-    return readStream(streamId, options.limit(limit));
-  }
+  CompletionStage<ReadStreamResult> readStream(
+      String streamId, ReadStreamOptions options, long pageBytes);
 
   /** Reads all events of a stream, like {@link #readStream(String, ReadStreamOptions)}. */
   default CompletionStage<ReadStreamResult> readStream(String streamId) {
@@ -193,9 +180,7 @@ public interface EventStore {
    *
    * @param timeout must be positive
    */
-  default EventStore withTimeout(Duration timeout) {
-    throw new UnsupportedOperationException(lacks("withTimeout"));
-  }
+  EventStore withTimeout(Duration timeout);
 
   /**
    * Completes when an append could succeed: this node is a member of the cluster, streams can be
@@ -203,23 +188,14 @@ public interface EventStore {
    * an append is tried ({@code holdfast.event-store.append-timeout}). Later failures are still
    * possible.
    *
+   * <p>On a busy cluster, a first start can take longer. So the time begins again if this node has
+   * created tables in it, unless the store is a view {@linkplain #withTimeout with a timeout}.
+   *
    * @return fails with {@link UnavailableException} when that time has elapsed. Fails immediately
    *     if waiting would not help, because a setting is wrong or the actor system is shutting down.
    *     The message gives the reason
    */
-  default CompletionStage<Void> ready() {
-    return CompletableFuture.failedFuture(new RejectedException("*", lacks("ready")));
-  }
-
-  /**
-   * Calls {@link #ready}, and repeats each failed call during which this node has created tables.
-   * On a busy cluster, a first start can take longer than one call waits.
-   *
-   * @return fails like the last call
-   */
-  static CompletionStage<Void> readyAfterSetup(EventStore store) {
-    return RetryUntilReady.afterSetup(store);
-  }
+  CompletionStage<Void> ready();
 
   /**
    * Appends one event like {@link #append}, but completes with an {@link AppendOutcome} instead of
@@ -245,20 +221,14 @@ public interface EventStore {
    *     {@link ConcurrencyException}, which names all streams that do not meet their conditions, if
    *     any does not; in that case, nothing is written
    */
-  default CompletionStage<Map<String, AppendBatchResult>> appendAll(AppendToStreams input) {
-    return CompletableFuture.failedFuture(new RejectedException("*", lacks("appendAll")));
-  }
+  CompletionStage<Map<String, AppendBatchResult>> appendAll(AppendToStreams input);
 
   /**
    * Appends to several streams like {@link #appendAll}, but completes with an {@link
    * AppendAllOutcome} instead of failing. The stage fails only if something is wrong with the store
    * itself.
    */
-  default CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
-    RejectedException rejected = new RejectedException("*", lacks("tryAppendAll"));
-    return CompletableFuture.completedFuture(
-        new AppendAllOutcome.Failed(rejected, List.of(new AppendOutcome.Rejected(rejected))));
-  }
+  CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input);
 
   /**
    * Reads events like {@link #readStream}, but as a source with backpressure, for a range of any
@@ -334,9 +304,7 @@ public interface EventStore {
    *     a {@link io.holdfast.feed.ForeignOffsetException} or an {@link
    *     io.holdfast.feed.ExpiredOffsetException}
    */
-  default CompletionStage<FeedOffset> findOffset(FeedOffset from) {
-    return CompletableFuture.failedFuture(new RejectedException("*", lacks("findOffset")));
-  }
+  CompletionStage<FeedOffset> findOffset(FeedOffset from);
 
   /**
    * Finds the time at which the latest events of the feed begin, for {@link
@@ -353,10 +321,7 @@ public interface EventStore {
    * @return empty if the feed has fewer such events: begin at {@link FeedOffset#beginning}. Fails
    *     like {@link #findOffset}
    */
-  default CompletionStage<Optional<Instant>> findLatest(
-      FeedFilter filter, Instant before, int events) {
-    return CompletableFuture.failedFuture(new RejectedException("*", lacks("findLatest")));
-  }
+  CompletionStage<Optional<Instant>> findLatest(FeedFilter filter, Instant before, int events);
 
   /**
    * Reads the event with the highest version. Empty if the stream does not exist, if the event is
@@ -410,10 +375,7 @@ public interface EventStore {
    *
    * @return may fail at any time without harm, because a snapshot is only a copy
    */
-  default CompletionStage<Void> saveSnapshot(StreamSnapshot<?> snapshot) {
-    return CompletableFuture.failedFuture(
-        new RejectedException(snapshot.streamId(), lacks("saveSnapshot")));
-  }
+  CompletionStage<Void> saveSnapshot(StreamSnapshot<?> snapshot);
 
   /**
    * Reads a snapshot whose state includes all events of a stream up to some version. Read the
@@ -424,10 +386,8 @@ public interface EventStore {
    * @param stream the stream, as {@link #getStreamInfo} or a read has returned it
    * @return empty if there is no such snapshot, or if the serializer cannot read it any more
    */
-  default CompletionStage<Optional<StreamSnapshot<?>>> readSnapshot(
-      StreamInfo stream, String name, int schemaVersion) {
-    return CompletableFuture.completedFuture(Optional.empty());
-  }
+  CompletionStage<Optional<StreamSnapshot<?>>> readSnapshot(
+      StreamInfo stream, String name, int schemaVersion);
 
   /**
    * Permanently deletes all events below a version. Repeating the call changes nothing. Deciders
@@ -475,45 +435,11 @@ public interface EventStore {
    * @throws IllegalStateException if the store was started without {@link
    *     EventStoreBuilder#encryption}
    */
-  default Subjects subjects() {
-    throw new IllegalStateException(lacks("subjects"));
-  }
-
-  /**
-   * The path of the store's sections in the configuration, as given to {@link
-   * EventStoreBuilder#config}; {@code holdfast} by default. Empty for an in-memory store, which has
-   * no keyspace.
-   */
-  default String config() {
-    return Section.DEFAULT_STORE;
-  }
-
-  /**
-   * The stored types that this store's serializer may read as other types. A store that wraps
-   * another one must return the changes of the wrapped store.
-   */
-  default List<TypeChange> typeChanges() {
-    return List.of();
-  }
-
-  /**
-   * The {@linkplain io.holdfast.serialization.EventSerializer#knownTypes known types} of the
-   * store's serializer. A store that wraps another one must return the types of the wrapped store.
-   */
-  default Map<String, Integer> knownTypes() {
-    return Map.of();
-  }
+  Subjects subjects();
 
   /**
    * The serializer of the store's payloads, without the encryption for {@linkplain Subjects
-   * subjects}. A store that wraps another one must return the serializer of the wrapped store.
+   * subjects}. It is present for each store of Holdfast.
    */
-  default Optional<EventSerializer> serializer() {
-    return Optional.empty();
-  }
-
-  private String lacks(String method) {
-    return "%s does not implement EventStore.%s; add the method, or call it on the store of EventStore.of"
-        .formatted(getClass().getName(), method);
-  }
+  Optional<EventSerializer> serializer();
 }

@@ -5,13 +5,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.eventstore.StoreView;
+import io.holdfast.internal.eventstore.StoreInternals;
 import io.holdfast.serialization.EventSerializer;
-import io.holdfast.serialization.TypeChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -102,7 +100,9 @@ public abstract class ForwardingEventStore implements EventStore {
 
   /** Whether commands could share an append without this wrapper. */
   protected boolean delegateAllowsSharedAppends() {
-    return StoreView.allowsSharedAppends(delegate());
+    return delegate() instanceof ForwardingEventStore wrapper
+        ? wrapper.allowsSharedAppends()
+        : delegate() instanceof StoreInternals;
   }
 
   /**
@@ -147,21 +147,6 @@ public abstract class ForwardingEventStore implements EventStore {
   @Override
   public CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
     return new ForwardedAppends(this).tryAppendAll(requireNonNull(input, "input"));
-  }
-
-  @Override
-  public String config() {
-    return delegate.config();
-  }
-
-  @Override
-  public List<TypeChange> typeChanges() {
-    return delegate.typeChanges();
-  }
-
-  @Override
-  public Map<String, Integer> knownTypes() {
-    return delegate.knownTypes();
   }
 
   @Override

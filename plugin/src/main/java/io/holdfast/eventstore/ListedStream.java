@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.entity.StreamProperties;
 import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.query.PersistenceIdListings;
 import io.holdfast.query.QueryUnavailableException;
 import java.util.Optional;
@@ -30,11 +31,12 @@ public record ListedStream(String streamId, boolean hasLimits) {
    */
   public static Source<ListedStream, NotUsed> all(
       ClassicActorSystemProvider system, EventStore store, Optional<String> afterId) {
-    if (store.config().isEmpty()) {
+    String config = Destination.internalsOf(store).config();
+    if (config.isEmpty()) {
       throw new IllegalArgumentException(
           "a store in memory cannot list its streams; use a store on Cassandra");
     }
-    return PersistenceIdListings.of(system.classicSystem(), store.config())
+    return PersistenceIdListings.of(system.classicSystem(), config)
         .withProperties(requireNonNull(afterId, "afterId"), ListedStream::of)
         .mapError(Throwable.class, ListedStream::translate);
   }

@@ -177,7 +177,7 @@ public final class SingleNode implements AutoCloseable {
     /** Reports a missing Cassandra by the caller's argument, without settings and inner stacks. */
     private void awaitReady(EventStore store) {
       try {
-        Blocking.await(EventStore.readyAfterSetup(store));
+        Blocking.await(store.ready());
       } catch (UnavailableException e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
           if (cause instanceof NoCassandraException) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console;
 
-import static java.util.Objects.requireNonNull;
-
 import io.holdfast.console.internal.http.ConsoleServer;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.eventstore.Destination;
@@ -27,7 +25,7 @@ public final class HoldfastConsole implements AutoCloseable {
   private final ConsoleServer server;
 
   private HoldfastConsole(EventStore store) {
-    String path = requireNonNull(store, "store").config();
+    String path = Destination.internalsOf(store).config();
     if (path.isEmpty()) {
       throw new IllegalArgumentException(
           "the console reads a keyspace, and a store in memory has none; pass the store of EventStore.of");

@@ -278,7 +278,7 @@ public final class HoldfastAutoConfiguration {
     encryption.configure(builder, masterKey, subjects.getIfAvailable());
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     EventStore store = builder.start();
-    EventStore.readyAfterSetup(store).whenComplete((ready, failure) -> report(system, failure));
+    store.ready().whenComplete((ready, failure) -> report(system, failure));
     for (StoreDecorator decorator : decorators) {
       store = decorator.decorate(store);
     }

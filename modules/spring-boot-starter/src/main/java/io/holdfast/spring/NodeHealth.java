@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.spring;
 
-import io.holdfast.eventstore.EventStore;
 import io.holdfast.journal.HoldfastHealthCheck;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,10 +30,10 @@ final class NodeHealth {
   record Result(boolean isHealthy, Map<String, Object> details) {}
 
   private final ActorSystem<?> system;
-  private final EventStore store;
+  private final StoreType store;
   private final HoldfastHealthCheck cassandra;
 
-  NodeHealth(ActorSystem<?> system, EventStore store) {
+  NodeHealth(ActorSystem<?> system, StoreType store) {
     this.system = system;
     this.store = store;
     this.cassandra = new HoldfastHealthCheck(system.classicSystem());
@@ -44,7 +43,7 @@ final class NodeHealth {
   Result check() throws Exception {
     Map<String, Object> details = new TreeMap<>();
     List<String> reasons = new ArrayList<>();
-    if (store.config().isEmpty()) {
+    if (store == StoreType.MEMORY) {
       details.put("store", "memory");
     } else {
       MemberStatus member = Cluster.get(system).selfMember().status();

@@ -247,7 +247,7 @@ public final class CommandService<C, S, E> {
    * queues. An example is {@link io.holdfast.eventstore.tracing.TracingEventStore#within}, which
    * gives each request its own view.
    *
-   * @throws IllegalArgumentException if the other store has another {@link EventStore#config}
+   * @throws IllegalArgumentException if the other store has other streams
    */
   public CommandService<C, S, E> withStore(EventStore view) {
     requireSameStreams(view);
@@ -256,10 +256,12 @@ public final class CommandService<C, S, E> {
   }
 
   void requireSameStreams(EventStore view) {
-    if (!view.config().equals(store.config())) {
+    String own = Destination.internalsOf(store).config();
+    String other = Destination.internalsOf(view).config();
+    if (!other.equals(own)) {
       throw new IllegalArgumentException(
           "the store '%s' has other streams than '%s'; create another service for it"
-              .formatted(view.config(), store.config()));
+              .formatted(other, own));
     }
   }
 

@@ -112,8 +112,8 @@ public final class SeveralStreams<S> {
    * take part in a decision.
    *
    * @param join combines the two states. A pure function
-   * @throws IllegalArgumentException if a stream is named twice, or if the others have another
-   *     {@link EventStore#config}
+   * @throws IllegalArgumentException if a stream is named twice, or if the others are in another
+   *     store
    */
   public <T, R> SeveralStreams<R> and(SeveralStreams<T> others, BiFunction<S, T, R> join) {
     requireNonNull(join, "join");

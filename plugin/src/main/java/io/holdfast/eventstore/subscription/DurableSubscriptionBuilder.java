@@ -260,8 +260,8 @@ public final class DurableSubscriptionBuilder {
    *     if the store has encryption and neither {@link #onErased} nor {@link #keepsNoPersonalData}
    *     is set
    * @throws IllegalArgumentException if a setting is out of range, if the serializer does not know
-   *     a class of the filter, or if a wrapper of the store does not forward {@link
-   *     EventStore#config}
+   *     a class of the filter, or if a wrapper of the store breaks the rules of {@link
+   *     io.holdfast.eventstore.ForwardingEventStore}
    */
   public DurableSubscription start(EventStore store, FeedEventHandler handler) {
     requireNonNull(handler, "handler");

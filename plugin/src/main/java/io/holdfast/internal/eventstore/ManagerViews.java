@@ -66,7 +66,7 @@ public final class ManagerViews implements Extension {
   public Optional<View> find(String config, String storedName) {
     return byManager.values().stream()
         .filter(
-            view -> view.storedName().equals(storedName) && view.store().config().equals(config))
+            view -> view.storedName().equals(storedName) && Destination.internalsOf(view.store()).config().equals(config))
         .findAny();
   }
 }

@@ -3,7 +3,6 @@ package io.holdfast.internal.eventstore;
 
 import static io.holdfast.internal.eventstore.Refusals.ALL_STREAMS;
 
-import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.async.Backoff;
 import io.holdfast.internal.async.Clocks;
@@ -15,13 +14,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Asks repeatedly whether streams are ready. It stops when they are, or when waiting can no longer
  * help.
  */
-public final class RetryUntilReady {
+final class RetryUntilReady {
   private static final Backoff PAUSES = Backoff.ofMillis(200, 200);
 
   private RetryUntilReady() {}
@@ -53,16 +53,16 @@ public final class RetryUntilReady {
     return Stages.translated(ready, RetryUntilReady::notReady);
   }
 
-  /** See {@link EventStore#readyAfterSetup}. */
-  public static CompletionStage<Void> afterSetup(EventStore store) {
-    Streams streams = Destination.streamsOf(store);
+  /** Repeats each failed attempt during which this node has created tables. */
+  static CompletionStage<Void> throughSetup(
+      Streams streams, Supplier<CompletionStage<Void>> attempt) {
     long before = streams.schemaChanges();
     return Stages.unwrapped(
-        store
-            .ready()
+        attempt
+            .get()
             .exceptionallyCompose(failure ->
                 streams.schemaChanges() > before
-                    ? afterSetup(store)
+                    ? throughSetup(streams, attempt)
                     : CompletableFuture.failedFuture(failure)));
   }
 

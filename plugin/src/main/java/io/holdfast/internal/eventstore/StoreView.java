@@ -36,7 +36,7 @@ public record StoreView(
     return new StoreView(store, wrappers, shares ? sender : null);
   }
 
-  public static boolean allowsSharedAppends(EventStore store) {
+  private static boolean allowsSharedAppends(EventStore store) {
     return store instanceof ForwardingEventStore wrapper
         ? wrapper.allowsSharedAppends()
         : store instanceof StreamEventStore;

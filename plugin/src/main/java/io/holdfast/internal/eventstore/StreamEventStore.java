@@ -479,6 +479,10 @@ final class StreamEventStore implements EventStore, StoreInternals {
 
   @Override
   public CompletionStage<Void> ready() {
+    return callTimeout == null ? RetryUntilReady.throughSetup(streams, this::askReady) : askReady();
+  }
+
+  private CompletionStage<Void> askReady() {
     String timeoutText =
         callTimeout == null
             ? settings.section() + ".append-timeout"

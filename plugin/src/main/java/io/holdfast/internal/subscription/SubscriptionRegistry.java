@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.failover.FailedOverMembers;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
@@ -76,7 +77,7 @@ public final class SubscriptionRegistry {
 
   public static SubscriptionRegistry get(ActorSystem<?> system, EventStore store) {
     Map<Object, SubscriptionRegistry> byStore = Id.INSTANCE.apply(system).byStore;
-    String config = store.config();
+    String config = Destination.internalsOf(store).config();
     return config.isEmpty()
         ? byStore.computeIfAbsent(store, added -> inMemory(system, store))
         : byStore.computeIfAbsent(

@@ -20,6 +20,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class RetryUntilReadyTest {
@@ -84,6 +85,24 @@ class RetryUntilReadyTest {
     assertThatThrownBy(() -> Patience.get(ready))
         .hasCauseInstanceOf(UnavailableException.class)
         .hasMessageContaining("not yet");
+  }
+
+  @Test
+  void triesAgainOnlyAfterAnAttemptDuringWhichTablesWereCreated() {
+    AtomicLong attempts = new AtomicLong();
+    Streams twoTables =
+        (Streams)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Streams.class},
+                (streams, schemaChanges, arguments) -> Math.min(attempts.get(), 2));
+
+    CompletionStage<Void> ready =
+        RetryUntilReady.throughSetup(
+            twoTables,
+            () -> failedFuture(new TimeoutException("attempt " + attempts.incrementAndGet())));
+
+    assertThatThrownBy(() -> Patience.get(ready)).hasMessageContaining("attempt 3");
   }
 
   @Test

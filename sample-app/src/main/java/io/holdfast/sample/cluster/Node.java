@@ -107,7 +107,7 @@ public final class Node {
     CompletableFuture<Void> up = new CompletableFuture<>();
     Cluster.get(system.classicSystem()).registerOnMemberUp(() -> up.complete(null));
     Stages.await(up, timeout);
-    Stages.await(EventStore.readyAfterSetup(store).exceptionally(notReady -> null), timeout);
+    Stages.await(store.ready().exceptionally(notReady -> null), timeout);
   }
 
   ActorSystem<Void> system() {

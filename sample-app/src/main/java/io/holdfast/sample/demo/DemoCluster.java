@@ -94,7 +94,7 @@ final class DemoCluster implements AutoCloseable {
   /** Waits until appends can succeed on every node. */
   void awaitStores() throws TimeoutException, InterruptedException {
     for (Node node : nodes) {
-      Stages.await(EventStore.readyAfterSetup(node.store()), STORE_TIMEOUT);
+      Stages.await(node.store().ready(), STORE_TIMEOUT);
     }
   }
 

@@ -24,6 +24,7 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.it.fixtures.StateWriter;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.journal.Cleanup;
@@ -152,8 +153,8 @@ class SeveralStoresTest {
         .hasSize(1);
     assertThat(rows(keyspace1, "events", "persistence_id = 'both-1'")).isEqualTo(1);
     assertThat(rows(keyspace2, "events", "persistence_id = 'both-1'")).isEqualTo(2);
-    assertThat(first.config()).isEqualTo("holdfast");
-    assertThat(second.config()).isEqualTo("tenant2");
+    assertThat(Destination.internalsOf(first).config()).isEqualTo("holdfast");
+    assertThat(Destination.internalsOf(second).config()).isEqualTo("tenant2");
   }
 
   @Test

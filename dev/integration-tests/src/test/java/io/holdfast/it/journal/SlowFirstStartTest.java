@@ -7,17 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,7 +24,7 @@ class SlowFirstStartTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
   @Test
-  void readyIsCalledAgainOnlyWhileTablesAreCreated() throws IOException {
+  void readyNamesTheTableThatIsBeingCreatedAndCompletesAfterIt() throws IOException {
     try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint())) {
       gate.holdRequests(request -> request.cql().startsWith("CREATE TABLE"));
       try (TestCluster cluster =
@@ -37,27 +32,10 @@ class SlowFirstStartTest {
         EventStore store = cluster.store(0);
         EventStore impatient = store.withTimeout(Duration.ofMillis(100));
         await().until(() -> gate.heldAnswers() > 0);
-        assertThat(failure(EventStore.readyAfterSetup(impatient), UnavailableException.class))
+        assertThat(failure(impatient.ready(), UnavailableException.class))
             .hasMessageContaining("CREATE TABLE");
 
-        CompletableFuture<Void> firstCall = new CompletableFuture<>();
-        Iterator<CompletionStage<Void>> calls = List.of(firstCall, store.ready()).iterator();
-        var ready =
-            EventStore.readyAfterSetup(
-                new ForwardingEventStore(store) {
-                  @Override
-                  public CompletionStage<Void> ready() {
-                    return calls.next();
-                  }
-
-                  @Override
-                  public ForwardingEventStore withDelegate(EventStore view) {
-                    return this;
-                  }
-                });
-        gate.passHeld();
-        await().until(() -> gate.heldAnswers() > 0); // Further statements follow the first answers.
-        firstCall.completeExceptionally(failure(impatient.ready(), UnavailableException.class));
+        var ready = store.ready();
         gate.releaseAnswers();
 
         get(ready);

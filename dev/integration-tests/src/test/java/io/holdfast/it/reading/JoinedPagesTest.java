@@ -23,8 +23,6 @@ import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -228,23 +226,5 @@ class JoinedPagesTest {
 
     assertThat(get(ofPages.streams("Other", String.class).read("1")).events()).hasSize(3);
     assertThat(get(ofRanges.readStream("Other|1")).events()).hasSize(3);
-  }
-
-  @Test
-  void aStoreWithoutPagesOfItsOwnStillPages() {
-    EventStore store = withPagesOf(10_000);
-    appendMany(store, /* thousands= */ 10);
-    append(store, "Told");
-    InvocationHandler withDefaults =
-        (proxy, method, arguments) ->
-            method.isDefault()
-                ? InvocationHandler.invokeDefault(proxy, method, arguments)
-                : method.invoke(store, arguments);
-    EventStore own =
-        (EventStore)
-            Proxy.newProxyInstance(
-                EventStore.class.getClassLoader(), new Class<?>[] {EventStore.class}, withDefaults);
-
-    assertThat(get(own.readStream("s", ALL, 1 << 20)).continueFrom()).hasValue(10_001);
   }
 }

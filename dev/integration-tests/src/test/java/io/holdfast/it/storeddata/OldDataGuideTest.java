@@ -130,7 +130,7 @@ class OldDataGuideTest {
 
     PageShell other = new PageShell(PAGE, folder, KEYSPACES.empty());
     try (TestCluster cluster = start(other.keyspace())) {
-      get(EventStore.readyAfterSetup(cluster.store(0)));
+      get(cluster.store(0).ready());
       other.run(other.block(1).replace("--dry-run", "--yes"));
       assertThat(get(cluster.store(0).streams("Ledger", Entry.class).read("2025:17")).payloads())
           .containsExactly(new Posted(500), new Posted(-120));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.decider.CommandService;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.spring.HoldfastTest;
 import io.holdfast.spring.counters.Components.Audit;
 import io.holdfast.spring.counters.Components.Mailer;
@@ -39,6 +40,6 @@ class TestSliceTest {
   void takesPropertiesButTheStoreOfTheAnnotation(ApplicationContext context) {
     assertThat(context.getEnvironment().getProperty("holdfast.spring.system-name"))
         .isEqualTo("slice");
-    assertThat(context.getBean(EventStore.class).config()).as("in memory").isEmpty();
+    assertThat(Destination.internalsOf(context.getBean(EventStore.class)).config()).as("in memory").isEmpty();
   }
 }

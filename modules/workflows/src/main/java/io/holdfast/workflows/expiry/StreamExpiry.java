@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.workflows.common.TypeSpelling;
 import io.holdfast.query.HoldfastReadJournal;
 import java.time.Duration;
@@ -63,7 +64,7 @@ public final class StreamExpiry {
    * @throws IllegalArgumentException if the store is in memory
    */
   public static StreamExpiry of(ActorSystem<?> system, EventStore store) {
-    if (requireNonNull(store, "store").config().isEmpty()) {
+    if (Destination.internalsOf(store).config().isEmpty()) {
       throw new IllegalArgumentException(
           "a store in memory cannot list its streams; use a store on Cassandra");
     }
@@ -186,7 +187,7 @@ public final class StreamExpiry {
   private ExpirySteps steps() {
     HoldfastReadJournal journal =
         PersistenceQuery.get(system)
-            .getReadJournalFor(HoldfastReadJournal.class, store.config() + ".query");
+            .getReadJournalFor(HoldfastReadJournal.class, Destination.internalsOf(store).config() + ".query");
     return new ExpirySteps(
         system, store, journal, idle, Instant.now().truncatedTo(ChronoUnit.MILLIS));
   }

@@ -92,7 +92,7 @@ public final class Selection {
         stored.map(Build.Stored::lineage).orElseGet(() -> BuildHistory.beginningWith(build));
     this.awaited = history.awaited();
     this.abandonedTypeHashes = history.abandonedBy(elected);
-    this.knownTypes = store.knownTypes();
+    this.knownTypes = Destination.internalsOf(store).knownTypes();
     this.awaitedFilters = awaited.stream().map(other -> filterFor(List.of(other), build)).toList();
     List<Build> ownAndAwaited = Stream.concat(Stream.of(build), awaited.stream()).toList();
     this.widest = awaited.isEmpty() ? own : filterFor(ownAndAwaited, build);

@@ -12,6 +12,7 @@ import io.holdfast.eventstore.subscription.NotHandledException.Reason;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.TypeSelection;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.handler.DeferredEvents;
@@ -68,7 +69,7 @@ final class HandledCalls {
     this.ended = ended;
     this.consumer = consumer;
     FeedFilter filter = consumer.filter();
-    this.storedFilter = TypeSelection.of(consumer.store().typeChanges(), filter).stored(filter);
+    this.storedFilter = TypeSelection.of(Destination.internalsOf(consumer.store()).typeChanges(), filter).stored(filter);
     this.actor = actor;
     var _ = ended.thenRun(() -> waiting.forEach(Runnable::run));
   }

@@ -39,11 +39,12 @@ public interface SubscriptionProbes {
    */
   static CompletionStage<Map<String, Set<String>>> needing(
       EventStore store, Collection<String> streamIds) {
-    if (store.config().isEmpty()) {
+    String config = Destination.internalsOf(store).config();
+    if (config.isEmpty()) {
       throw new IllegalArgumentException(
           "a store in memory has no stored subscriptions; use a store on Cassandra");
     }
-    return NeededStreams.find(Destination.systemOf(store), store.config(), Set.copyOf(streamIds));
+    return NeededStreams.find(Destination.systemOf(store), config, Set.copyOf(streamIds));
   }
 
   /** The parked events and those that are set aside to be retried, grouped by stream. */

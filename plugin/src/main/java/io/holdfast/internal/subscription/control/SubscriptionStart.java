@@ -13,6 +13,7 @@ import io.holdfast.internal.async.Retrying;
 import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.errors.FailureKind;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.handler.EventConsumer;
@@ -247,7 +248,7 @@ final class SubscriptionStart {
     LocalSubscription local = registry.local(system, consumer, stored);
     String prefix = registry.processName(consumer.name()); // of the actors' names
     prepareStop(local, prefix);
-    boolean inMemory = consumer.store().config().isEmpty();
+    boolean inMemory = Destination.internalsOf(consumer.store()).config().isEmpty();
     ClusterMembers members =
         new ClusterMembers(system, actors, prefix, inMemory, registry.settings().pollInterval());
     BuildElection election = new BuildElection(local, members);

@@ -9,6 +9,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.metrics.SubscriptionMeters;
 import io.holdfast.internal.subscription.builds.Build;
@@ -84,8 +85,8 @@ public final class LocalSubscription {
         Build.of(
             node.service(),
             consumer.filter(),
-            consumer.store().knownTypes(),
-            consumer.store().typeChanges(),
+            Destination.internalsOf(consumer.store()).knownTypes(),
+            Destination.internalsOf(consumer.store()).typeChanges(),
             consumer.handling().policy().keepsOrder());
     this.definition = new KnownDefinition(consumer, build, firstRow, this::readOrCloseIfRetired);
     this.retries = new Retries(node);

@@ -8,6 +8,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
@@ -71,8 +72,9 @@ public final class SubscriptionOperations {
 
   /** Also for a store in memory. */
   public static SubscriptionOperations of(ActorSystem<?> system, EventStore events) {
-    if (!events.config().isEmpty()) {
-      return of(system, events.config());
+    String config = Destination.internalsOf(events).config();
+    if (!config.isEmpty()) {
+      return of(system, config);
     }
     SubscriptionRegistry registry = SubscriptionRegistry.get(system, events);
     return new SubscriptionOperations(

@@ -8,12 +8,12 @@ import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.eventstore.StoreInternals;
 import io.holdfast.internal.subscription.handler.EventConsumer;
 import io.holdfast.internal.subscription.handler.EventHandling;
 import io.holdfast.internal.subscription.instance.MemoryFeed;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.test.Patience;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -27,13 +27,12 @@ class HandledCallsTest {
   @SuppressWarnings("NullAway") // The handler is not called.
   void endWithTheActorSystem() throws Exception {
     CompletableFuture<Void> system = new CompletableFuture<>();
-    // Only its default methods work.
     EventStore store =
         (EventStore)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {EventStore.class},
-                InvocationHandler::invokeDefault);
+                new Class<?>[] {EventStore.class, StoreInternals.class},
+                (self, typeChanges, values) -> List.of());
     EventConsumer consumer =
         new EventConsumer(
             "orders", 1, FeedFilter.all(), EventHandling.oneByOne(event -> null), store);

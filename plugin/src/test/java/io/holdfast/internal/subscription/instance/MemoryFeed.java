@@ -12,6 +12,7 @@ import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.StoreInternals;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscription.reading.FeedReader;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -109,9 +111,11 @@ public final class MemoryFeed implements FeedReader {
     return (EventStore)
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
-            new Class<?>[] {EventStore.class},
+            new Class<?>[] {EventStore.class, StoreInternals.class},
             (self, method, values) ->
                 switch (method.getName()) {
+                  case "knownTypes" -> Map.of();
+                  case "typeChanges" -> List.of();
                   case "findOffset" -> CompletableFuture.completedFuture(after(events.size()));
                   case "readStream" ->
                       CompletableFuture.failedFuture(

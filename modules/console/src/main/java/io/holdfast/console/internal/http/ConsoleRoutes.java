@@ -2,6 +2,7 @@
 package io.holdfast.console.internal.http;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.ManagerViews;
 import io.holdfast.internal.eventstore.ReadOnlyStore;
 import java.util.Map;
@@ -47,15 +48,16 @@ final class ConsoleRoutes extends Responder {
   }
 
   private Route views(ActorSystem<?> reading, EventStore store) {
-    StoredSubscriptions subscriptions = new StoredSubscriptions(reading, store.config());
+    String storePath = Destination.internalsOf(store).config();
+    StoredSubscriptions subscriptions = new StoredSubscriptions(reading, storePath);
     FeedParts feed = new FeedParts(reading, store, settings.http().searchTime());
     Route streams =
         concat(
-            new StreamList(reading, store.config(), id -> false).route(),
+            new StreamList(reading, storePath, id -> false).route(),
             new StreamRoutes(reading, store, bodies, new AppendPlot(reading)).route(),
             new LifecycleRoutes(store, bodies).route());
     return concat(
-        new StoreRoute(reading, store.config()).route(),
+        new StoreRoute(reading, storePath).route(),
         new RecentStreams(feed).route(),
         new RelatedEvents(store, feed).route(),
         new SearchRoute(store).route(),

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.ManagerViews;
 import io.holdfast.internal.eventstore.ReadOnlyStore;
 import io.holdfast.internal.workflows.ProcessReader;
@@ -70,7 +71,7 @@ final class ProcessRoutes extends Responder {
   private CompletionStage<HttpResponse> deadlines(String manager, HttpRequest request) {
     int skipped = (int) new Parameters(request).number("after", 0, MAX_SKIPPED).orElse(0);
     String waitsFor =
-        running.find(store.config(), manager).flatMap(view -> view.waitsFor().get()).orElse(null);
+        running.find(Destination.internalsOf(store).config(), manager).flatMap(view -> view.waitsFor().get()).orElse(null);
     return reader(manager)
         .deadlines(skipped, PAGE)
         .thenApply(page -> {
@@ -117,7 +118,7 @@ final class ProcessRoutes extends Responder {
       ProcessReader.Summary process, String manager, String id) {
     ObjectNode json = json(process);
     return running
-        .find(store.config(), manager)
+        .find(Destination.internalsOf(store).config(), manager)
         .map(view ->
             view.states()
                 .at(ReadOnlyStore.decodingLike(store, view.store()), id, process.version()))

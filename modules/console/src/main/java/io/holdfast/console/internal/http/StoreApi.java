@@ -3,6 +3,7 @@ package io.holdfast.console.internal.http;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.ManagerViews;
 import io.holdfast.internal.eventstore.ReadOnlyStore;
 import java.util.List;
@@ -43,7 +44,8 @@ public final class StoreApi extends Responder {
    */
   public Route route(List<DurableSubscription> started, Predicate<String> isInternal, Route more) {
     StreamRoutes streams = new StreamRoutes(system, store, bodies, plot);
-    StreamList list = new StreamList(system, store.config(), isInternal);
+    String storePath = Destination.internalsOf(store).config();
+    StreamList list = new StreamList(system, storePath, isInternal);
     FeedParts feed = new FeedParts(system, store, settings.searchTime());
     Subscriptions own = new StartedSubscriptions(system, started);
     SubscriptionRoutes subscriptions = new SubscriptionRoutes(own, bodies);
@@ -57,7 +59,7 @@ public final class StoreApi extends Responder {
         concat(
             newIds.route(),
             new LiveRoutes(store, eventStreams).route(),
-            new StoreRoute(system, store.config()).route(),
+            new StoreRoute(system, storePath).route(),
             new RecentStreams(feed).route(),
             new LatestEvents(feed).route(),
             new RelatedEvents(store, feed).route(),
@@ -65,7 +67,7 @@ public final class StoreApi extends Responder {
             new ProcessRoutes(
                     ReadOnlyStore.of(
                         system,
-                        store.config(),
+                        storePath,
                         new ShownPayloads(system, null),
                         /* keysOf= */ null),
                     own,

@@ -4,6 +4,7 @@ package io.holdfast.internal.workflows.common;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.workflows.WorkflowEvent;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
@@ -31,7 +32,7 @@ public final class Requirements {
 
   /** A serializer that names no types at all cannot be checked; its first append is rejected. */
   public static void knowsWorkflowEvents(EventStore store) {
-    Set<String> known = store.knownTypes().keySet();
+    Set<String> known = Destination.internalsOf(store).knownTypes().keySet();
     for (Class<?> type : WorkflowEvent.class.getPermittedSubclasses()) {
       if (!known.isEmpty() && !known.contains(type.getSimpleName())) {
         throw new IllegalArgumentException(

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.subscription.handler.UnhandledEvents;
 import io.holdfast.internal.workflows.common.Reads;
 import io.holdfast.workflows.Input;
@@ -39,7 +40,7 @@ public final class Routing {
     this.definition = definition;
     this.entityTypes = definition.entityTypes();
     this.processes = store.streams(definition.storedName() + SUFFIX, Object.class);
-    this.knownTypes = store.knownTypes().keySet();
+    this.knownTypes = Destination.internalsOf(store).knownTypes().keySet();
   }
 
   public TypedStreams<Object> processes() {

@@ -9,6 +9,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.workflows.common.Host;
 import io.holdfast.internal.workflows.process.Definition;
 import io.holdfast.internal.workflows.process.Routing;
@@ -41,7 +42,7 @@ public record FirstStart(
 
   /** Call this only while the manager's subscription does not exist. It stores nothing. */
   public CompletionStage<?> check() {
-    if (definition.from().isPresent() || store().config().isEmpty()) { // A test in memory.
+    if (definition.from().isPresent() || Destination.internalsOf(store()).config().isEmpty()) { // A test in memory.
       return completedFuture(true);
     }
     return hasBookkeeping()

@@ -2,6 +2,7 @@
 package io.holdfast.internal.workflows.timers;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.workflows.process.ProcessDecider;
 import java.util.UUID;
 import org.apache.pekko.Done;
@@ -22,7 +23,7 @@ record FormerElection(ActorRef<Object> candidate) implements AutoCloseable {
   private static final String PREFIX = "holdfast-deadlines-";
 
   static FormerElection win(ActorSystem<?> system, EventStore store, String manager) {
-    String key = PREFIX + ProcessDecider.idOf(store.config(), manager);
+    String key = PREFIX + ProcessDecider.idOf(Destination.internalsOf(store).config(), manager);
     Behavior<Object> untilAnyMessage = Behaviors.receive((context, any) -> Behaviors.stopped());
     ActorRef<Object> candidate =
         system.systemActorOf(
