@@ -352,6 +352,27 @@ class WrappedCommandsTest {
   }
 
   @Test
+  void aSnapshotDoesNotGetTheSubjectOfAnotherOneInFlight() {
+    EventStore holding =
+        new Wrapper.Checking(encrypting, batch -> {}, /* shares= */ false) {
+          @Override
+          public CompletionStage<Void> saveSnapshot(StreamSnapshot<?> snapshot) {
+            isHeld.complete(null);
+            return goOn;
+          }
+        };
+    tell(withSnapshots(holding), PERSONAL, PUBLIC);
+    get(isHeld);
+
+    var service = withSnapshots(Wrapper.FORWARDING.around(encrypting));
+    get(service.handle(TenantStore.PREFIX + stream, PUBLIC));
+    get(service.handle(TenantStore.PREFIX + stream, PUBLIC));
+
+    assertThat(awaitSnapshot(2).subject()).isNull();
+    goOn.complete(null);
+  }
+
+  @Test
   void aSnapshotWithoutPersonalDataGetsNoSubject() {
     EventStore tenant = new TenantStore(encrypting, TenantStore.Loss.EVENTS);
     tell(service(tenant), new Told(other));
