@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.spring;
 
+import io.holdfast.eventstore.EventStore;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
@@ -18,8 +19,8 @@ class HealthOfBoot3 {
   @Bean
   @ConditionalOnEnabledHealthIndicator("holdfast")
   @ConditionalOnMissingBean(name = {"holdfastHealthIndicator", "holdfastHealthContributor"})
-  HealthIndicator holdfastHealthIndicator(ActorSystem<?> system, HoldfastProperties properties) {
-    return new Indicator(new NodeHealth(system, properties.store()));
+  HealthIndicator holdfastHealthIndicator(ActorSystem<?> system, EventStore store) {
+    return new Indicator(new NodeHealth(system, store));
   }
 
   private static final class Indicator extends AbstractHealthIndicator {

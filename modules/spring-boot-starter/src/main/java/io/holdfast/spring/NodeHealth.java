@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.spring;
 
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.journal.HoldfastHealthCheck;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,10 +32,10 @@ final class NodeHealth {
   record Result(boolean isHealthy, Map<String, Object> details) {}
 
   private final ActorSystem<?> system;
-  private final StoreType store;
+  private final EventStore store;
   private final HoldfastHealthCheck cassandra;
 
-  NodeHealth(ActorSystem<?> system, StoreType store) {
+  NodeHealth(ActorSystem<?> system, EventStore store) {
     this.system = system;
     this.store = store;
     this.cassandra = new HoldfastHealthCheck(system.classicSystem());
@@ -43,7 +45,7 @@ final class NodeHealth {
   Result check() throws Exception {
     Map<String, Object> details = new TreeMap<>();
     List<String> reasons = new ArrayList<>();
-    if (store == StoreType.MEMORY) {
+    if (Destination.internalsOf(store).config().isEmpty()) {
       details.put("store", "memory");
     } else {
       MemberStatus member = Cluster.get(system).selfMember().status();
