@@ -312,8 +312,7 @@ class ArchitectureTest {
           .should()
           .beFreeOfCycles()
           .ignoreDependency(
-              api("eventstore"), internal("eventstore", "eventstore.wrappers", "entity"))
-          .ignoreDependency(api("eventstore.decider"), internal("eventstore.wrappers"))
+              api("eventstore"), internal("eventstore", "eventstore.codec", "eventstore.reading", "eventstore.writing", "entity"))
           .ignoreDependency(api("eventstore.protocol"), internal("entity", "attempt"))
           .ignoreDependency(
               api("eventstore.subscription"),

@@ -11,10 +11,11 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.eventstore.ContentReading;
-import io.holdfast.internal.eventstore.ImportedJson;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.RecordedLosses;
-import io.holdfast.internal.eventstore.StoredPayload;
+import io.holdfast.internal.eventstore.codec.ContentReading;
+import io.holdfast.internal.eventstore.codec.ImportedJson;
+import io.holdfast.internal.eventstore.codec.StoredPayload;
 import io.holdfast.internal.serialization.NegativeZeros;
 import io.holdfast.internal.serialization.StoredJson;
 import io.holdfast.serialization.SerializedPayload;
@@ -54,8 +55,7 @@ public final class CloudEventExport {
       return lines(wrapper.delegate(), filter);
     }
     EventStore contents =
-        new ContentReading(/* withObjects= */ false, /* prefersRedacted= */ false)
-            .viewOf(store)
+        Destination.viewOf(store, new ContentReading(/* withObjects= */ false, /* prefersRedacted= */ false))
             .orElse(null);
     if (contents == null) {
       return Source.failed(

@@ -3,7 +3,7 @@ package io.holdfast.eventstore;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.eventstore.EventEncoding;
+import io.holdfast.internal.eventstore.codec.EventEncoding;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.EventSerializer;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.holdfast.eventstore;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.eventstore.PartIds;
+import io.holdfast.internal.eventstore.codec.PartIds;
 import java.time.Instant;
 import java.util.Set;
 import java.util.UUID;

@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.EntityTypes;
-import io.holdfast.internal.eventstore.WholeStreams;
+import io.holdfast.internal.eventstore.reading.WholeStreams;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

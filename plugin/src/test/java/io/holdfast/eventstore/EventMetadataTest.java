@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.holdfast.NestedContents;
-import io.holdfast.internal.eventstore.MetadataJson;
+import io.holdfast.internal.eventstore.codec.MetadataJson;
 import io.holdfast.serialization.SerializationException;
 import java.math.BigDecimal;
 import java.math.BigInteger;

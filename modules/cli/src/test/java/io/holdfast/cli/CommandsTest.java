@@ -20,7 +20,7 @@ import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
-import io.holdfast.internal.eventstore.ImportedJson;
+import io.holdfast.internal.eventstore.codec.ImportedJson;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import io.holdfast.internal.subscription.handler.ManagerHandler;

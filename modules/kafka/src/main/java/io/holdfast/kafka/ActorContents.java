@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.internal.eventstore.StoredPayload;
+import io.holdfast.internal.eventstore.codec.StoredPayload;
 import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.serialization.EventContent;
 import io.holdfast.serialization.EventSerializer;

@@ -8,8 +8,8 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
 import io.holdfast.eventstore.tracing.TracingEventStore;
-import io.holdfast.internal.eventstore.ContentReading;
 import io.holdfast.internal.eventstore.Destination;
+import io.holdfast.internal.eventstore.codec.ContentReading;
 import io.holdfast.internal.subscription.handler.ErasingHandler;
 import io.holdfast.serialization.EventSerializer;
 import java.net.URI;
@@ -184,7 +184,6 @@ public final class KafkaPublisher {
     if (store instanceof TracingEventStore tracing) {
       return viewWithContents(tracing.delegate()).map(tracing::withDelegate);
     }
-    return new ContentReading(/* withObjects= */ records.contract() != null, prefersRedacted)
-        .viewOf(store);
+    return Destination.viewOf(store, new ContentReading(/* withObjects= */ records.contract() != null, prefersRedacted));
   }
 }

@@ -10,7 +10,7 @@ import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.ParkEventException;
-import io.holdfast.internal.eventstore.StoredPayload;
+import io.holdfast.internal.eventstore.codec.StoredPayload;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.serialization.SerializationException;
 import io.holdfast.serialization.SerializedPayload;

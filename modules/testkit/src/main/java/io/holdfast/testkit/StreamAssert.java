@@ -7,7 +7,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.internal.eventstore.StreamPages;
+import io.holdfast.internal.eventstore.reading.StreamPages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

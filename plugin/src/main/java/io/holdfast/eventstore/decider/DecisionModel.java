@@ -11,7 +11,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.internal.criteria.ClassTypes;
 import io.holdfast.internal.eventstore.ModelTypes;
-import io.holdfast.internal.eventstore.QueryTypes;
+import io.holdfast.internal.eventstore.codec.QueryTypes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

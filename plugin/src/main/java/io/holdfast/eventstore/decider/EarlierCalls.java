@@ -11,7 +11,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.internal.eventstore.StreamPages;
+import io.holdfast.internal.eventstore.reading.StreamPages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;

@@ -20,7 +20,7 @@ import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.HeldSubjects;
 import io.holdfast.internal.eventstore.ModelTypes;
 import io.holdfast.internal.eventstore.SnapshotSubjects;
-import io.holdfast.internal.eventstore.StreamPages;
+import io.holdfast.internal.eventstore.reading.StreamPages;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

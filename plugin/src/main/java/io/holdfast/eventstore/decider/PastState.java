@@ -15,7 +15,7 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.StoreView;
-import io.holdfast.internal.eventstore.StreamPages;
+import io.holdfast.internal.eventstore.reading.StreamPages;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;

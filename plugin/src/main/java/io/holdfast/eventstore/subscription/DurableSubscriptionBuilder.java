@@ -11,7 +11,8 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.eventstore.Destination;
-import io.holdfast.internal.eventstore.QueryTypes;
+import io.holdfast.internal.eventstore.EntityTypes;
+import io.holdfast.internal.eventstore.codec.QueryTypes;
 import io.holdfast.internal.serialization.Utf8Strings;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
 import io.holdfast.internal.subscription.handler.ErasingHandler;
@@ -345,6 +346,7 @@ public final class DurableSubscriptionBuilder {
     }
     HandlerCalls calls = new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout);
     EventHandling configured = handling.withErasures(erasures).with(policy, calls);
+    EntityTypes.check(name, filter, store);
     FeedFilter named = QueryTypes.ofSubscription(name, filter, store, handling.payloadType());
     EventConsumer consumer =
         new EventConsumer(

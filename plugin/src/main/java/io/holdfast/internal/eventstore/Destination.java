@@ -7,6 +7,7 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.codec.ContentReading;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -51,6 +52,13 @@ public final class Destination {
 
   public static ActorSystem<?> systemOf(EventStore store) {
     return streamsOf(store).system();
+  }
+
+  /** A view of the store that reads in this way; empty for a wrapper, which expects objects. */
+  public static Optional<EventStore> viewOf(EventStore store, ContentReading reading) {
+    return store instanceof StreamEventStore own
+        ? Optional.of(own.reading(reading))
+        : Optional.empty();
   }
 
   /** Empty unless the store encrypts for subjects. */

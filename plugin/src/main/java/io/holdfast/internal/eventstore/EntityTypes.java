@@ -48,7 +48,7 @@ public final class EntityTypes {
         : new HashSet<>();
   }
 
-  static void check(String subscription, FeedFilter filter, EventStore store) {
+  public static void check(String subscription, FeedFilter filter, EventStore store) {
     Set<String> declared = declaredIn(store);
     for (String condition : List.of("entityType", "category")) {
       for (String type : filter.conditions().getOrDefault(condition, Set.of())) {

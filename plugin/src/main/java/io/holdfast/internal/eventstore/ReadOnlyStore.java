@@ -6,6 +6,7 @@ import io.holdfast.eventstore.IdGenerator;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.ReadOnlyStreams;
+import io.holdfast.internal.eventstore.codec.EventCodec;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import io.holdfast.serialization.EventSerializer;
 import java.time.InstantSource;

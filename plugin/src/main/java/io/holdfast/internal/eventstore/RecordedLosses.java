@@ -4,6 +4,8 @@ package io.holdfast.internal.eventstore;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.calls.Refusals;
+import io.holdfast.internal.eventstore.codec.ContentReading;
 import java.util.List;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
-import static io.holdfast.internal.eventstore.Refusals.ALL_STREAMS;
+import static io.holdfast.internal.eventstore.calls.Refusals.ALL_STREAMS;
 
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.async.Backoff;

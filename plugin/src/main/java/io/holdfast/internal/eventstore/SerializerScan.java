@@ -13,6 +13,8 @@ import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.calls.Refusals;
+import io.holdfast.internal.eventstore.codec.EventCodec;
 import io.holdfast.internal.feed.search.SearchPage;
 import io.holdfast.internal.feed.search.SearchQuery;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
-import static io.holdfast.internal.eventstore.Refusals.checked;
-import static io.holdfast.internal.eventstore.Refusals.notStored;
-import static io.holdfast.internal.eventstore.Refusals.readFailure;
-import static io.holdfast.internal.eventstore.Refusals.reject;
+import static io.holdfast.internal.eventstore.calls.Refusals.checked;
+import static io.holdfast.internal.eventstore.calls.Refusals.notStored;
+import static io.holdfast.internal.eventstore.calls.Refusals.readFailure;
+import static io.holdfast.internal.eventstore.calls.Refusals.reject;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.ErasedPayload;
@@ -13,6 +13,7 @@ import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.codec.EventCodec;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
 import io.holdfast.internal.serialization.SerializedSnapshot;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
-import static io.holdfast.internal.eventstore.Refusals.ALL_STREAMS;
-import static io.holdfast.internal.eventstore.Refusals.checked;
-import static io.holdfast.internal.eventstore.Refusals.notStored;
-import static io.holdfast.internal.eventstore.Refusals.readFailure;
-import static io.holdfast.internal.eventstore.Refusals.reject;
+import static io.holdfast.internal.eventstore.calls.Refusals.ALL_STREAMS;
+import static io.holdfast.internal.eventstore.calls.Refusals.checked;
+import static io.holdfast.internal.eventstore.calls.Refusals.notStored;
+import static io.holdfast.internal.eventstore.calls.Refusals.readFailure;
+import static io.holdfast.internal.eventstore.calls.Refusals.reject;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -15,7 +15,10 @@ import io.holdfast.eventstore.Subjects;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.entity.StreamLimits;
+import io.holdfast.internal.eventstore.calls.Refusals;
+import io.holdfast.internal.eventstore.calls.TimeLimit;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
+import io.holdfast.internal.eventstore.reading.DecodedFeed;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.serialization.TypedPayload;
 import java.util.Optional;

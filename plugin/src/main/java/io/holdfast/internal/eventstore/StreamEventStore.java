@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
-import static io.holdfast.internal.eventstore.Refusals.ALL_STREAMS;
-import static io.holdfast.internal.eventstore.Refusals.checked;
-import static io.holdfast.internal.eventstore.Refusals.reject;
+import static io.holdfast.internal.eventstore.calls.Refusals.ALL_STREAMS;
+import static io.holdfast.internal.eventstore.calls.Refusals.checked;
+import static io.holdfast.internal.eventstore.calls.Refusals.reject;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.AppendAllOutcome;
@@ -36,7 +36,25 @@ import io.holdfast.internal.entity.ActorStreams;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.calls.Refusals;
+import io.holdfast.internal.eventstore.calls.TimeLimit;
+import io.holdfast.internal.eventstore.codec.ContentReading;
+import io.holdfast.internal.eventstore.codec.EventCodec;
+import io.holdfast.internal.eventstore.codec.QueryTypes;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
+import io.holdfast.internal.eventstore.reading.DecodedFeed;
+import io.holdfast.internal.eventstore.reading.DecodedSources;
+import io.holdfast.internal.eventstore.reading.DecodedStreams;
+import io.holdfast.internal.eventstore.reading.ResultMemory;
+import io.holdfast.internal.eventstore.reading.StreamInfos;
+import io.holdfast.internal.eventstore.reading.StreamPages;
+import io.holdfast.internal.eventstore.reading.Subscriptions;
+import io.holdfast.internal.eventstore.writing.AppendOutcomes;
+import io.holdfast.internal.eventstore.writing.RetryWindow;
+import io.holdfast.internal.eventstore.writing.SeveralAppends;
+import io.holdfast.internal.eventstore.writing.StreamAppends;
+import io.holdfast.internal.eventstore.writing.StreamChanges;
+import io.holdfast.internal.eventstore.writing.UpcastAppends;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.TypeChange;

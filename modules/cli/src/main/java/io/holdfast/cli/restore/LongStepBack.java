@@ -18,7 +18,7 @@ import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
 import io.holdfast.internal.cassandra.events.EventRows;
 import io.holdfast.internal.cassandra.events.EventsTable;
-import io.holdfast.internal.eventstore.MetadataJson;
+import io.holdfast.internal.eventstore.codec.MetadataJson;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.time.Instant;

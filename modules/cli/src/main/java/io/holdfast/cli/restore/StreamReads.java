@@ -22,7 +22,7 @@ import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.events.StreamsTable;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.cassandra.table.TableStatement;
-import io.holdfast.internal.eventstore.MetadataJson;
+import io.holdfast.internal.eventstore.codec.MetadataJson;
 import io.holdfast.internal.writerlog.LogSearch;
 import java.time.Duration;
 import java.time.Instant;

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
-import io.holdfast.internal.eventstore.TypeSelection;
+import io.holdfast.internal.eventstore.codec.TypeSelection;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import io.holdfast.serialization.TypeChange;
 import java.util.List;

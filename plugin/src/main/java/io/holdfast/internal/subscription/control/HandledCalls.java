@@ -13,7 +13,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.Destination;
-import io.holdfast.internal.eventstore.TypeSelection;
+import io.holdfast.internal.eventstore.codec.TypeSelection;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.handler.DeferredEvents;
 import io.holdfast.internal.subscription.handler.EventConsumer;

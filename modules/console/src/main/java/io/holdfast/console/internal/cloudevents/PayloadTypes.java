@@ -11,9 +11,10 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.internal.eventstore.ContentReading;
-import io.holdfast.internal.eventstore.ImportedJson;
-import io.holdfast.internal.eventstore.StoredPayload;
+import io.holdfast.internal.eventstore.Destination;
+import io.holdfast.internal.eventstore.codec.ContentReading;
+import io.holdfast.internal.eventstore.codec.ImportedJson;
+import io.holdfast.internal.eventstore.codec.StoredPayload;
 import io.holdfast.serialization.SerializedPayload;
 import java.io.IOException;
 import java.util.Optional;
@@ -65,8 +66,7 @@ public final class PayloadTypes {
 
   /** A stream's events for an export. Their metadata names each type other than plain JSON. */
   public static Source<StreamDomainEvent<?>, NotUsed> toExport(EventStore store, String streamId) {
-    return new ContentReading(/* withObjects= */ true, /* prefersRedacted= */ false)
-        .viewOf(store)
+    return Destination.viewOf(store, new ContentReading(/* withObjects= */ true, /* prefersRedacted= */ false))
         .orElse(store)
         .streamEvents(streamId, ReadStreamOptions.all())
         .map(PayloadTypes::withContentType);

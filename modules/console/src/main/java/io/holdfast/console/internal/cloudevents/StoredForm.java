@@ -14,7 +14,7 @@ import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.internal.cassandra.table.Checksum;
-import io.holdfast.internal.eventstore.MetadataJson;
+import io.holdfast.internal.eventstore.codec.MetadataJson;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.SerializedPayload;
 import java.util.Base64;
