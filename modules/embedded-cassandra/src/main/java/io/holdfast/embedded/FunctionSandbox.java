@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.embedded;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.holdfast.embedded.EmbeddedCassandraException.Reason;
 import io.holdfast.embedded.child.NoSandbox;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
+import java.lang.constant.ClassDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,17 +50,13 @@ final class FunctionSandbox {
   static void prepare(JavaInstallation java, Path classes) throws IOException {
     Path file = classes.resolve(SANDBOX + ".class");
     if (java.isNewerThanCassandra()) {
-      String code = new String(ConfigFiles.childClass(NoSandbox.class.getSimpleName()), ISO_8859_1);
-      String ownName = NoSandbox.class.getName().replace('.', '/');
+      ClassFile classFile = ClassFile.of();
+      ClassModel code = classFile.parse(ConfigFiles.childClass(NoSandbox.class.getSimpleName()));
+      ClassDesc name = ClassDesc.ofInternalName(SANDBOX);
       Files.createDirectories(file.getParent());
-      Files.writeString(file, code.replace(constant(ownName), constant(SANDBOX)), ISO_8859_1);
+      Files.write(file, classFile.transformClass(code, name, ClassTransform.ACCEPT_ALL));
     } else {
       Files.deleteIfExists(file);
     }
-  }
-
-  /** A short ASCII name as a class file stores it: after its length in two bytes. */
-  private static String constant(String name) {
-    return "\0" + (char) name.length() + name;
   }
 }

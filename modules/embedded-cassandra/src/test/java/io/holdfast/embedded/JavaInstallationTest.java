@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.embedded.EmbeddedCassandraException.Reason;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -73,9 +75,12 @@ class JavaInstallationTest {
   }
 
   @Test
-  void aFolderGetsItsSandboxBackOnJava17() throws IOException {
+  void aFolderGetsItsSandboxBackOnJava17() throws Exception {
     FunctionSandbox.prepare(new JavaInstallation(home, 25), home);
-    assertThat(home.resolve("org/apache/cassandra/security")).isNotEmptyDirectory();
+    try (var loader = new URLClassLoader(new URL[] {home.toUri().toURL()}, null)) {
+      assertThat(loader.loadClass("org.apache.cassandra.security.ThreadAwareSecurityManager"))
+          .hasPublicMethods("install", "isSecuredThread");
+    }
     FunctionSandbox.prepare(new JavaInstallation(home, 17), home);
     assertThat(home.resolve("org/apache/cassandra/security")).isEmptyDirectory();
   }
