@@ -316,6 +316,16 @@
         <artifactId>java-driver-core</artifactId>
         <version>${cassandra-driver.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>1.28.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.22.0</version>
+      </dependency>
       <!-- The driver and Micrometer ask for different ones. -->
       <dependency>
         <groupId>org.hdrhistogram</groupId>

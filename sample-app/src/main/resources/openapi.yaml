@@ -557,8 +557,8 @@ paths:
         `subject` is the stream; its n-th event of the log becomes version n, and so the same log can be imported again without doubling.
         After an event that cannot be imported, the later events of its stream are left out; after a line that names no stream, all of them.
         The log may be JSON lines, an array, or objects over several lines, plain or gzip; its bytes tell which, not the headers.
-        It is checked first. Nothing is stored if it is mostly broken, damaged gzip or another format (400). An event with the `source`
-        and `id` of an earlier one of its stream is a failure, and so is a stored event whose attributes differ.
+        It is checked first. Nothing is stored if it is mostly broken, is damaged gzip, or has invalid JSON and is not JSON lines (400).
+        An event with the `source` and `id` of an earlier one of its stream is a failure, and so is a stored event whose attributes differ.
         Progress comes while it works; the last line has `done`.
       requestBody:
         required: true

@@ -65,7 +65,9 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Option(
       names = "--skip-broken-lines",
-      description = "Leave broken lines of FILE out. Without this a FILE with any is refused.")
+      description =
+          "Leave broken lines of FILE out. Without this a FILE with any is refused. Broken JSON"
+              + " can be left out only in JSON lines.")
   private boolean skipBrokenLines;
 
   @Option(

@@ -57,7 +57,7 @@ class DemoCommandTest {
   @Test
   void advisesToSkipLinesOnlyIfSomeAreEvents() {
     assertThat(TestConsole.run(TestLogs.plain(folder, "id,type", "1,T").toString()).output())
-        .contains("is CSV", "JSON lines")
+        .contains(":1: no JSON", "No line was an event")
         .doesNotContain("--skip");
     assertThat(
             TestConsole.run(TestLogs.gzip(folder, line("", "1").repeat(600)).toString()).output())

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.stream;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toCollection;
+import static org.apache.commons.io.ByteOrderMark.UTF_16BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_16LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_8;
 
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.apache.commons.io.input.BOMInputStream;
 
 /** Reads a text file with one stream id per line. Spaces belong to the id. */
 final class IdFile {
@@ -26,7 +29,7 @@ final class IdFile {
     Set<String> ids =
         text(file)
             .lines()
-            .map(line -> line.startsWith("\ufeff") ? line.substring(1) : line)
+            .map(line -> line.startsWith("\ufeff") ? line.substring(1) : line) // in joined files
             .filter(line -> !line.isBlank())
             .collect(toCollection(LinkedHashSet::new));
     if (ids.isEmpty()) {
@@ -37,11 +40,14 @@ final class IdFile {
   }
 
   private static String text(String file) {
-    try (InputStream in = new FileInputStream(file)) {
-      byte[] bytes = in.readAllBytes();
-      // The byte order mark of UTF-16 is FE FF or FF FE. UTF-8 has neither byte.
-      boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
-      return (isUtf16 ? UTF_16 : UTF_8).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    try (InputStream bytes = new FileInputStream(file);
+        BOMInputStream in =
+            BOMInputStream.builder()
+                .setInputStream(bytes)
+                .setByteOrderMarks(UTF_8, UTF_16BE, UTF_16LE)
+                .get()) {
+      Charset charset = Charset.forName(in.hasBOM() ? in.getBOMCharsetName() : "UTF-8");
+      return charset.newDecoder().decode(ByteBuffer.wrap(in.readAllBytes())).toString();
     } catch (CharacterCodingException e) {
       throw new IllegalArgumentException(
           "%s is not text in UTF-8. Save it in UTF-8, with one stream id per line.".formatted(file),

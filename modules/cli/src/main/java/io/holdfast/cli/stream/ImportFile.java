@@ -42,19 +42,14 @@ final class ImportFile {
     try (InputStream in = new FileInputStream(file.toFile());
         CloudEventReader reader =
             CloudEventReader.keepingBytes(in, MAX_BYTES, defaultStream, "--default-stream")) {
-      LogEntry.Broken broken = null;
-      // Reads on after a broken beginning, because the reader may then recognize another format.
       for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
-        if (broken == null && entry instanceof LogEntry.Event event) {
-          streams
-              .computeIfAbsent(event.streamId(), id -> new ArrayList<>())
-              .add(checked(event, limits));
-        } else if (broken == null) {
-          broken = (LogEntry.Broken) entry;
+        switch (entry) {
+          case LogEntry.Broken broken -> throw refusal(broken.place(), broken.reason());
+          case LogEntry.Event event ->
+              streams
+                  .computeIfAbsent(event.streamId(), id -> new ArrayList<>())
+                  .add(checked(event, limits));
         }
-      }
-      if (broken != null) {
-        throw refusal(broken.place(), broken.reason());
       }
       return streams;
     } catch (UnreadableLogException e) {

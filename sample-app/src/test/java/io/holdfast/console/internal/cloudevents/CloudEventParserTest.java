@@ -13,7 +13,6 @@ import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -131,10 +130,8 @@ class CloudEventParserTest {
         "2024-03-01 10:00:00+01                  | 2024-03-01T10:00:00+01:00",
         "2024/03/01 9:00 UTC                     | 2024-03-01T09:00:00Z",
         "20240301T100000-0330                    | 2024-03-01T10:00:00-03:30",
-        "2024-03-01 10:00:00 +0100 CET           | 2024-03-01T10:00:00+01:00",
-        "2024-03-01T10:00:00+01:00[Europe/Paris] | 2024-03-01T10:00:00+01:00",
-        "2024-07-01 10:00:00 Europe/Paris        | 2024-07-01T10:00:00+02:00",
-        "Fri, 1 Mar 2024 10:00:00 GMT            | 2024-03-01T10:00:00Z"
+        "2024-03-01 10:00:00.5 +0000 UTC         | 2024-03-01T10:00:00.5Z",
+        "2024-03-01T10:00:00+01:00[Europe/Paris] | 2024-03-01T10:00:00+01:00"
       })
   void takesTimesThatNameOneInstant(String time, String stored) throws Exception {
     assertThat(event("{" + REQUIRED + ",'time':'" + time + "'}").metadata().entries())
@@ -147,8 +144,12 @@ class CloudEventParserTest {
       quoteCharacter = '"',
       value = {
         "'time':'2023-04-05T06:07:08'           | no zone: 2023-04-05T06:07:08; write it like 2023-04-05T06:07:08Z",
-        "'time':'2024-03-01 10:00:00 CST'       | no certain offset",
-        "'time':'2024-10-27 02:30 Europe/Paris' | no certain offset",
+        "'time':'2024-03-01 10:00:00 CST'       | no valid date with time and offset",
+        "'time':'2024-10-27 02:30 Europe/Paris' | no valid date with time and offset",
+        "'time':'2024-03-01 10:30.5Z'           | no valid date",
+        "'time':'2024-03-01 10:00:00+01 UTC'    | no valid date",
+        "'time':'2024-03-01T24:00:00Z'          | no valid date",
+        "'time':'2024-02-30 10:00:00Z'          | no valid date",
         "'time':'2024-02-30T10:00:00Z'          | no valid date",
         "'time':'01/02/2024 10:00 UTC'          | no valid date",
         "'time':1709287200                      | is not a string",
@@ -236,23 +237,11 @@ class CloudEventParserTest {
         .doesNotContain("java", "Node");
   }
 
-  /** Jackson would read these bytes as {@code /}. */
-  @Test
-  void refusesOtherBytesForTheSameCharacter() {
-    byte[] line = "{%s}".formatted(REQUIRED.replace('\'', '"')).getBytes(StandardCharsets.UTF_8);
-    int at = new String(line, StandardCharsets.UTF_8).indexOf("er-1");
-    line[at] = (byte) 0xC0;
-    line[at + 1] = (byte) 0xAF;
-    assertThatThrownBy(() -> parser.parse(line))
-        .isInstanceOf(BrokenLineException.class)
-        .hasMessageContaining("no text in UTF-8");
-  }
-
   @Test
   void refusesNumbersThatTakeLongToWrite() {
     CloudEventParser large = parser(new EventLimits(500, 1 << 20, 10, 1 << 20));
     String line = "{" + REQUIRED.replace('\'', '"') + ",\"data\":" + "7".repeat(1_001) + "}";
-    assertThatThrownBy(() -> large.parse(line.getBytes(StandardCharsets.UTF_8)))
+    assertThatThrownBy(() -> large.parse(line))
         .isInstanceOf(BrokenLineException.class)
         .hasMessageEndingWith("Number value length (1001) exceeds the maximum allowed (1000)");
   }
@@ -301,7 +290,7 @@ class CloudEventParserTest {
     for (int seed = 1; seed <= 2_000; seed++) {
       ObjectNode written = new RandomCloudEvents(seed).next("order-1", "e1");
       CloudEventParser.Parsed parsed =
-          all.parse(written.toString().getBytes(StandardCharsets.UTF_8));
+          all.parse(written.toString());
       NewEvent<JsonNode> event = parsed.event();
       StreamDomainEvent<?> stored =
           new StreamDomainEvent<>(
@@ -334,6 +323,6 @@ class CloudEventParserTest {
   }
 
   private CloudEventParser.Parsed parse(String line) throws BrokenLineException {
-    return parser.parse(line.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    return parser.parse(line.replace('\'', '"'));
   }
 }

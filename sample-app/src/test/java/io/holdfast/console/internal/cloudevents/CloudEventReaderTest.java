@@ -3,6 +3,7 @@ package io.holdfast.console.internal.cloudevents;
 
 import static io.holdfast.console.internal.cloudevents.Logs.gzip;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -101,35 +101,64 @@ class CloudEventReaderTest {
   }
 
   @Test
-  void findsTheEventsAroundOneThatIsCutOffAnywhere() throws IOException {
-    for (String whole : List.of(event("x", "shop", "3"), pretty(event("x", "shop", "3")))) {
-      for (int length = 1; length < whole.length(); length++) {
-        List<String> entries = read(bytes(A + "\n" + whole.substring(0, length) + "\n" + B));
-        assertThat(entries).as("%d", length).hasSize(3).startsWith("a").endsWith("b");
-        assertThat(entries.get(1)).startsWith("line 2: no JSON");
-      }
+  void findsTheLinesAroundOneThatIsCutOffAnywhere() throws IOException {
+    String whole = event("x", "shop", "3");
+    for (int length = 1; length < whole.length(); length++) {
+      String cut = whole.substring(0, length);
+      List<String> entries = read(bytes(A + "\n" + cut + "\n" + B));
+      assertThat(entries).as(cut).hasSize(3).startsWith("a").endsWith("b");
+      assertThat(entries.get(1)).startsWith("line 2: no JSON");
+      entries = read(bytes(cut + "\n" + A + "\n" + B));
+      assertThat(entries).as(cut).hasSize(3).endsWith("a", "b");
+      assertThat(entries.getFirst()).startsWith("line 1: no JSON");
     }
   }
 
   @Test
+  void refusesBrokenJsonInOtherLayoutsThanLines() throws IOException {
+    assertRefused(bytes("[" + A + ",\n" + B), "line 2: Unexpected end-of-input");
+    assertRefused(bytes("[" + A + ",\nnull," + B + "]"), "line 2: no JSON object");
+    assertRefused(bytes("[" + A + ",\n[" + B + "]]"), "line 2: no JSON object");
+    assertRefused(bytes(pretty(A).replace("\"shop\"", "shop") + B), "line 4: Unrecognized token");
+    assertRefused(bytes(pretty(A) + "\n{x}\n" + B), "line 11: Unexpected character ('x'");
+    assertRefused(bytes("[" + A.replace("ü", "x".repeat(3 << 20)) + "]"), "most for one event");
+  }
+
+  @Test
+  void namesTheLineOfInvalidBytes() throws IOException {
+    String broken = "line 2: " + LogText.INVALID_REASON;
+    String lines = String.join("\n", A, event("x#", "shop", "3"), B).replace("ü🚀", "");
+    // Jackson would read the second bytes as '/'.
+    for (String invalid : List.of("ü", "\300\257", "\355\240\200")) {
+      assertThat(read(lines.replace("#", invalid).getBytes(ISO_8859_1)))
+          .containsExactly("a", broken, "b");
+    }
+    assertRefused(
+        ("[" + lines.replace("\n", ",\n").replace('#', 'ü') + "]").getBytes(ISO_8859_1), broken);
+
+    byte[] utf16 = lines.getBytes(UTF_16BE);
+    assertThat(read(Arrays.copyOf(utf16, utf16.length + 1)))
+        .containsExactly("a", "x#", "line 3: " + LogText.INVALID_REASON);
+    utf16[2 * lines.indexOf('#')] = (byte) 0xdc; // half of a surrogate pair
+    assertThat(read(utf16)).containsExactly("a", broken, "b");
+    assertThat(read(bytes(lines.replace('#', '\ufffd')))).containsExactly("a", "x\ufffd", "b");
+  }
+
+  @Test
   void namesThePlaceAndTheCauseOfWhatIsBroken() throws IOException {
-    assertThat(read(bytes("[" + A + ",{},null," + B)))
-        .containsExactly(
-            "a",
-            "line 1, object 2: no CloudEvent: 'specversion' is missing",
-            "line 1, object 3: no JSON object",
-            "b",
-            "line 1, object 5: the array has no ']': the log is cut off");
+    assertThat(read(bytes("[" + A + ",{}," + B + "]")))
+        .containsExactly("a", "line 1, object 2: no CloudEvent: 'specversion' is missing", "b");
+    assertThat(read(bytes(A + "\r[INFO]\r\n\n17\n" + B)))
+        .map(entry -> entry.replaceFirst(": Unrec.*", ""))
+        .containsExactly("a", "line 2: no JSON", "line 4: no JSON object", "b");
     assertThat(read(bytes("// mine\r\n" + A + "\r\n```")))
         .containsExactly(
             "line 1: no JSON, but a comment; remove the line",
             "a",
             "line 3: no JSON, but a code fence of Markdown; remove the line");
-    assertThat(read(A.getBytes(ISO_8859_1)))
-        .containsExactly("line 1: no text in UTF-8; save the log in UTF-8");
     assertThat(read(bytes(A + ",\"userid\":\"ada\"}\n" + B))).hasSize(2).doesNotContain("a");
     assertThat(read(bytes("{\"events\":[" + A + "]}")).get(0)).contains("member 'events'");
-    assertThat(read(bytes("[" + A.replace("ü", "x".repeat(3 << 20)) + "," + B + "]")))
+    assertThat(read(bytes(A.replace("ü", "x".repeat(3 << 20)) + "\n" + B)))
         .hasSize(2)
         .endsWith("b")
         .first()
@@ -138,31 +167,11 @@ class CloudEventReaderTest {
   }
 
   @Test
-  void namesOtherFormats() throws IOException {
-    Map<String, String> formats =
-        Map.of(
-            "id,type\n1,\"{\"\"a\"\":1}\"\n",
-            "is CSV",
-            "Title\n\nid;type\n1;T\n",
-            "is CSV",
-            "id\ttype\n1\tT\n",
-            "is TSV",
-            "<?xml version=\"1.0\"?>\n<log/>",
-            "is XML",
-            "PK\003\004\n" + A,
-            "is a ZIP archive",
-            "log" + "\0".repeat(254) + "ustar\0\n" + A,
-            "is a tar archive",
-            "BZh91AY",
-            "is compressed with bzip2",
-            "\3757zXZ\0",
-            "is compressed with xz",
-            "(\265/\375",
-            "is compressed with Zstandard (zstd)");
-    for (Map.Entry<String, String> format : formats.entrySet()) {
-      byte[] file = format.getKey().getBytes(ISO_8859_1);
-      assertRefused(file, format.getValue());
-      assertRefused(gzip(file), "inside gzip; a log must be CloudEvents in JSON");
+  void findsNoEventsInOtherFormats() throws IOException {
+    for (String format : List.of("id,type\n1,T\n", "<log/>", "PK\003\004", "\3757zXZ\0")) {
+      byte[] file = format.getBytes(ISO_8859_1);
+      assertThat(read(file)).isEqualTo(read(gzip(file))).allMatch(entry -> entry.contains("JSON"));
+      assertThat(read(file).getFirst()).startsWith("line 1: ");
     }
     assertRefused(bytes("\ufeff \n"), "has no events");
   }
@@ -176,6 +185,9 @@ class CloudEventReaderTest {
         assertRefused(Arrays.copyOf(log, length), "cut off");
       }
     }
+    byte[] header = log.clone();
+    header[firstMember]++;
+    assertRefused(header, "damaged");
     log[log.length - 5]++;
     assertRefused(log, "damaged");
   }
@@ -185,7 +197,7 @@ class CloudEventReaderTest {
     CloudEventReader.Options small = new CloudEventReader.Options(LIMITS, 10, null, "");
     assertThatThrownBy(() -> Logs.read(bytes(A), small))
         .isInstanceOf(UnreadableLogException.TooLong.class);
-    assertRefused(bytes("\n".repeat(17 << 20)), "blank space");
+    assertRefused(bytes("\n".repeat(19 << 20)), "blank space");
     assertRefused(bytes("{\"" + "x".repeat(19 << 20)), "without an end");
   }
 

@@ -319,6 +319,7 @@ class GarbageTest {
                 .status())
         .isEqualTo(201);
     assertThat(api.post(0, path, "[]").status()).isEqualTo(200);
+    assertThat(api.post(0, path, "\ufeff[]").status()).isEqualTo(200);
 
     ApiCluster.Answer read = api.get(1, path);
     assertThat(read.status()).isEqualTo(200);

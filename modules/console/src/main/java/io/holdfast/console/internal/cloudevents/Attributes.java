@@ -11,6 +11,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The rules of the specification for the members of a CloudEvent in JSON. */
@@ -28,6 +29,8 @@ final class Attributes {
   private static final List<String> REQUIRED = List.of("id", SOURCE, "type");
   private static final List<String> TEXTS =
       List.of("id", SOURCE, "type", "subject", CONTENT_TYPE, "dataschema", BASE64);
+  private static final Set<String> STANDARD =
+      Set.of("specversion", "id", SOURCE, "type", "subject", TIME, CONTENT_TYPE, DATA, BASE64);
   private static final Pattern NO_NAME = Pattern.compile("[^a-z0-9]");
   private static final Pattern JSON_TYPE = Pattern.compile("(?i)[^;]+[/+]json\\s*(;.*)?");
   private static final int SHOWN_CHARACTERS = 80;
@@ -90,7 +93,7 @@ final class Attributes {
   }
 
   private static void checkMember(String name, JsonNode value) throws BrokenLineException {
-    if (NO_NAME.matcher(name).find() && !name.equals(BASE64)) {
+    if (!STANDARD.contains(name) && NO_NAME.matcher(name).find()) {
       throw new BrokenLineException(
           "attribute names must be lower case letters and digits: rename '%s' to '%s'"
               .formatted(shown(name), shown(NO_NAME.matcher(name).replaceAll(""))));

@@ -22,7 +22,6 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.serialization.SerializedPayload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -79,10 +78,6 @@ final class CloudEventParser {
 
   /** An event, its stream, and the attributes that identify it there. */
   record Parsed(String streamId, String source, String id, NewEvent<JsonNode> event) {
-    String eventId() {
-      return ExportedIds.eventId(id);
-    }
-
     /** The event for a stream in which another event has taken its id. */
     NewEvent<JsonNode> withDerivedId() {
       return event
@@ -91,7 +86,7 @@ final class CloudEventParser {
     }
   }
 
-  Parsed parse(byte[] text) throws BrokenLineException {
+  Parsed parse(String text) throws BrokenLineException {
     ObjectNode json = Attributes.of(jsonObject(text));
     JsonNode problem = json.path("problem");
     if (json.size() == 1 && problem.has("detail")) {
@@ -105,7 +100,7 @@ final class CloudEventParser {
     boolean hasSubject = !subject.isMissingNode() && !"".equals(subject.textValue());
     String streamId = hasSubject ? subject.textValue() : options.defaultStream();
     try {
-      return parse(json, streamId, text.length);
+      return parse(json, streamId, text.length());
     } catch (BrokenLineException e) {
       // Other JSON than a CloudEvent may stand for events of any stream.
       boolean isKnown = hasSubject || json.has("specversion");
@@ -113,7 +108,7 @@ final class CloudEventParser {
     }
   }
 
-  private Parsed parse(ObjectNode json, @Nullable String streamId, int textBytes)
+  private Parsed parse(ObjectNode json, @Nullable String streamId, int textLength)
       throws BrokenLineException {
     Attributes.check(json);
     if (streamId == null) {
@@ -138,7 +133,7 @@ final class CloudEventParser {
             payload,
             eventId.equals(id) ? metadata : metadata.with(CloudEventWriter.ID, id),
             tags(json));
-    options.limits().check(streamId, event, textBytes);
+    options.limits().check(streamId, event, textLength);
     return new Parsed(streamId, json.get(SOURCE).textValue(), id, event);
   }
 
@@ -175,11 +170,9 @@ final class CloudEventParser {
     json.remove(StoredForm.ATTRIBUTE);
   }
 
-  private ObjectNode jsonObject(byte[] bytes) throws BrokenLineException {
-    String text = new String(bytes, UTF_8);
-    if (text.indexOf('\0') >= 0
-        || (text.indexOf('\ufffd') >= 0 && !Arrays.equals(text.getBytes(UTF_8), bytes))) {
-      throw new BrokenLineException("no text in UTF-8; save the log in UTF-8");
+  private ObjectNode jsonObject(String text) throws BrokenLineException {
+    if (text.contains(LogText.INVALID)) {
+      throw new BrokenLineException(LogText.INVALID_REASON);
     } else if (text.startsWith("```")) {
       throw new BrokenLineException("no JSON, but a code fence of Markdown; remove the line");
     } else if (text.startsWith("//") || text.startsWith("/*") || text.startsWith("#")) {

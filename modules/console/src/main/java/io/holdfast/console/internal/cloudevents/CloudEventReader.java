@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.cloudevents;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.console.internal.cloudevents.CloudEventParser.Parsed;
 import io.holdfast.eventstore.NewEvent;
 import java.io.IOException;
 import java.io.InputStream;
+import org.apache.commons.io.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +29,8 @@ public final class CloudEventReader implements AutoCloseable {
   private final JsonSplitter splitter;
   private final CloudEventParser parser;
   private final SeenIds ids = new SeenIds();
-  private final Tally tally = new Tally();
+  private final long maxTextLength;
+  private boolean hadEntry;
 
   /**
    * The limits of a log, and the stream of its events without a subject.
@@ -43,7 +47,7 @@ public final class CloudEventReader implements AutoCloseable {
 
   /**
    * @param in is not closed by this reader
-   * @throws UnreadableLogException if the log has another format
+   * @throws UnreadableLogException if the first bytes are damaged
    */
   public CloudEventReader(InputStream in, Options options) throws IOException {
     this(in, options, /* keepsBytes= */ false);
@@ -58,75 +62,59 @@ public final class CloudEventReader implements AutoCloseable {
   }
 
   private CloudEventReader(InputStream in, Options options, boolean keepsBytes) throws IOException {
-    long maxTextBytes = TEXT_BYTES_PER_EVENT_BYTE * options.limits().maxEventBytes();
-    this.text = new LogText(in);
-    this.splitter =
-        new JsonSplitter(text.utf8(), options.maxBytes(), Math.max(MIN_TEXT_BYTES, maxTextBytes));
+    this.maxTextLength =
+        Math.max(MIN_TEXT_BYTES, TEXT_BYTES_PER_EVENT_BYTE * options.limits().maxEventBytes());
+    this.text = new LogText(in, options.maxBytes());
+    this.splitter = new JsonSplitter(text, maxTextLength);
     this.parser = new CloudEventParser(options, keepsBytes);
   }
 
   /**
    * The next entry; {@code null} at the end of the log.
    *
-   * @throws UnreadableLogException if the log is empty, too long or damaged, or has another format.
-   *     An empty array is a log without events
+   * @throws UnreadableLogException if the log is empty, too long or damaged, or if it is not JSON
+   *     lines and its JSON is broken. An empty array is a log without events
    */
   public @Nullable LogEntry next() throws IOException {
-    JsonSplitter.Piece piece;
-    try {
-      piece = splitter.next();
-    } catch (UnreadableLogException e) {
-      refuseOtherFormat();
-      throw e;
+    JsonSplitter.Piece piece = splitter.next();
+    if (piece == null && !hadEntry && !splitter.hadArray()) {
+      throw new UnreadableLogException.Empty();
     }
-    if (piece == null) {
-      if (tally.events() + tally.broken() == 0 && !splitter.hadArray()) {
-        throw new UnreadableLogException.Empty();
-      }
-      refuseOtherFormat();
-      return null;
-    }
-    LogEntry entry = entry(piece);
-    tally.add(entry);
-    if (tally.isHopeless()) {
-      refuseOtherFormat();
-    }
-    return entry;
-  }
-
-  private void refuseOtherFormat() throws UnreadableLogException {
-    if (tally.events() == 0) {
-      text.refuseOtherFormat();
-    }
+    hadEntry = true;
+    return piece == null ? null : entry(piece);
   }
 
   private LogEntry entry(JsonSplitter.Piece piece) throws IOException {
     Place place = piece.place();
-    String problem = piece.problem();
-    if (problem != null) {
-      return new LogEntry.Broken(place, piece.bytes(), problem, null);
+    String json = piece.text();
+    if (json == null) {
+      String reason =
+          "the text has %s characters; the most for one event is %s"
+              .formatted(piece.length(), maxTextLength);
+      return new LogEntry.Broken(place, piece.length(), reason, null);
     }
+    byte[] bytes = json.getBytes(UTF_8);
     Parsed parsed;
     try {
-      parsed = parser.parse(piece.text());
+      parsed = parser.parse(json);
     } catch (BrokenLineException e) {
       return new LogEntry.Broken(
-          place, piece.bytes(), String.valueOf(e.getMessage()), e.streamId().orElse(null));
+          place, bytes.length, String.valueOf(e.getMessage()), e.streamId().orElse(null));
     }
     String identity = parsed.source() + " " + parsed.id();
-    SeenIds.Earlier earlier = ids.add(parsed.streamId(), identity, parsed.eventId(), place);
+    SeenIds.Earlier earlier = ids.add(parsed.streamId(), identity, parsed.event().id(), place);
     if (earlier.duplicateOf() != null) {
       String reason =
           "a duplicate: %s has the same 'source' and 'id' in the same stream"
               .formatted(earlier.duplicateOf());
-      return new LogEntry.Broken(place, piece.bytes(), reason, parsed.streamId());
+      return new LogEntry.Broken(place, bytes.length, reason, parsed.streamId());
     }
     return new LogEntry.Event(
         place,
-        piece.bytes(),
+        bytes.length,
         parsed.streamId(),
         event(parsed, earlier),
-        () -> parseAgain(piece.text(), earlier));
+        () -> parseAgain(bytes, earlier));
   }
 
   private static NewEvent<JsonNode> event(Parsed parsed, SeenIds.Earlier earlier) {
@@ -135,7 +123,7 @@ public final class CloudEventReader implements AutoCloseable {
 
   private NewEvent<JsonNode> parseAgain(byte[] json, SeenIds.Earlier earlier) {
     try {
-      return event(parser.parse(json), earlier);
+      return event(parser.parse(new String(json, UTF_8)), earlier);
     } catch (BrokenLineException e) {
       throw new IllegalStateException("an event cannot be parsed a second time", e);
     }
@@ -143,7 +131,7 @@ public final class CloudEventReader implements AutoCloseable {
 
   @Override
   public void close() {
-    text.close();
+    IOUtils.closeQuietly(text);
     ids.close();
   }
 }

@@ -23,7 +23,7 @@ public record EventLimits(
   /** The size of an event beside its payload, metadata and names. */
   public static final int ROW_BYTES = 128;
 
-  /** An event is never stored with more bytes for each one of its text. */
+  /** An event is never stored with more bytes for each character of its text. */
   private static final int MAX_GROWTH = 8;
 
   public static EventLimits of(Config config) {
@@ -36,16 +36,17 @@ public record EventLimits(
   }
 
   /**
-   * @param textBytes the size of the event in its log
+   * @param textLength the number of characters of the event in its log
    */
-  void check(String streamId, NewEvent<JsonNode> event, long textBytes) throws BrokenLineException {
+  void check(String streamId, NewEvent<JsonNode> event, long textLength)
+      throws BrokenLineException {
     checkId("subject", streamId);
     checkId("id", event.id());
     checkId("type", event.type());
     for (String tag : event.tags()) {
       checkId(CloudEventWriter.TAGS, tag);
     }
-    if (ROW_BYTES + MAX_GROWTH * textBytes <= maxEventBytes) {
+    if (ROW_BYTES + MAX_GROWTH * textLength <= maxEventBytes) {
       return;
     }
     long bytes = ROW_BYTES + jsonBytes(event);

@@ -1,65 +1,77 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.cloudevents;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.holdfast.console.internal.common.Json;
+import java.io.FilterReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.Arrays;
-import java.util.Locale;
+import java.io.LineNumberReader;
+import java.io.Reader;
+import java.io.StringReader;
+import java.util.regex.Pattern;
+import org.apache.commons.io.input.SequenceReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits UTF-8 into the texts of JSON objects, whether they stand in lines, in arrays, or over
- * several lines. Not thread-safe.
+ * Splits a log into the texts of its objects. Jackson finds them, in a sequence or in arrays. Not
+ * thread-safe.
  *
- * <p>A JSON parser cannot go on after an error, but a broken object must not hide the next ones. So
- * this class only follows brackets and strings. An object that is never closed ends before the
- * first line that begins with a brace and is not indented further. No byte is scanned more than
- * twice.
+ * <p>A parser cannot go on after an error. In JSON lines, each line from there on is one piece. Any
+ * other log is refused.
  */
 final class JsonSplitter {
-  /** The most bytes that are passed over in search of the next object. */
+  /** The most characters that are passed over in search of the next line. */
   private static final int MAX_SKIPPED = 16 << 20;
 
-  private static final int MAX_LOOKAHEAD = 1 << 10;
-  private static final int RECORD_SEPARATOR = 0x1e;
-  private static final int DOS_END_OF_FILE = 0x1a;
+  /** An object whose second line does not begin another object. */
+  private static final Pattern SEVERAL_LINES = Pattern.compile("\\{[^\\r\\n]*+\\s++[^{]");
+
+  private static final JsonFactory FACTORY =
+      new JsonFactoryBuilder()
+          .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
+          .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // It would keep all names.
+          .build();
 
   /**
-   * An object, or other text up to the end of its line.
+   * An object, or a line.
    *
-   * @param problem why there is no text to parse
+   * @param length in characters
+   * @param text {@code null} if it is too long for an event
    */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Piece(Place place, long bytes, byte[] text, @Nullable String problem) {}
+  record Piece(Place place, long length, @Nullable String text) {}
 
-  private record ResumePoint(long offset, long line, long lineStart) {}
+  private final Reader in;
+  private final long maxLength;
+  private final JsonParser parser;
 
-  private final InputStream in;
-  private final long maxBytes;
-  private final long maxPieceBytes;
-  private byte[] buffer = new byte[1 << 16];
-  private int position;
-  private int end;
+  /** The text that the parser has read, from {@link #keptFrom} on. */
+  private final StringBuilder kept = new StringBuilder();
 
-  /** The offset of the buffer in the input. */
-  private long dropped;
+  private long keptFrom;
 
-  private long line = 1;
-  private long lineStart;
-  private long pieceStart;
-  private boolean keepsPiece;
-
-  /** Bytes before this offset were scanned for an object that was not closed. */
-  private long scannedTo;
+  // The offset and the line of the latest object.
+  private long start;
+  private int startLine = 1;
 
   private Place place = new Place(0, 0);
-  private boolean isInArray;
+  private boolean hadObject;
   private boolean hadArray;
+  private boolean isJsonLines = true;
+  private @Nullable LineNumberReader lines;
 
-  JsonSplitter(InputStream in, long maxBytes, long maxPieceBytes) {
+  JsonSplitter(Reader in, long maxLength) throws IOException {
     this.in = in;
-    this.maxBytes = maxBytes;
-    this.maxPieceBytes = maxPieceBytes;
+    this.maxLength = maxLength;
+    this.parser = FACTORY.createParser(new Keeping(in));
   }
 
   boolean hadArray() {
@@ -68,210 +80,112 @@ final class JsonSplitter {
 
   /** Returns {@code null} at the end of the input. */
   @Nullable Piece next() throws IOException {
-    int first = skipSeparators();
-    if (first < 0 && !isInArray) {
+    if (lines == null) {
+      try {
+        return nextObject();
+      } catch (JsonProcessingException e) {
+        lines = remainingLines(e);
+      }
+    }
+    return nextLine(lines);
+  }
+
+  private @Nullable Piece nextObject() throws IOException {
+    if (!hadObject) {
+      enterObject();
+    }
+    if (!parser.hasCurrentToken()) {
       return null;
     }
+    JsonLocation afterBrace = parser.currentLocation();
+    start = afterBrace.getCharOffset() - 1;
+    startLine = afterBrace.getLineNr();
+    JsonLocation end = parser.skipChildren().currentLocation();
+    hadObject = true;
+    isJsonLines &= end.getLineNr() == startLine;
+    String text = keptUpTo(end.getCharOffset());
+    enterObject(); // An object that a brace too many has closed must not pass for a whole event.
+    return piece(startLine, text.length(), text);
+  }
+
+  /** Moves the parser into the next object, or to the end. */
+  private void enterObject() throws IOException {
+    for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+      if (token == JsonToken.START_OBJECT) {
+        isJsonLines &= parser.getParsingContext().getNestingDepth() == 1;
+        return;
+      } else if (token.isScalarValue() || parser.getParsingContext().getNestingDepth() > 1) {
+        throw new JsonParseException(parser, "no JSON object");
+      }
+      hadArray = true;
+    }
+  }
+
+  /** The lines from the latest object on. */
+  private LineNumberReader remainingLines(JsonProcessingException failure) throws IOException {
+    JsonLocation at = parser.currentLocation();
+    String rest = keptUpTo(Long.MAX_VALUE);
+    if (!isJsonLines
+        || (!hadObject && at.getLineNr() > startLine && SEVERAL_LINES.matcher(rest).lookingAt())) {
+      String reason =
+          keptUpTo(at.getCharOffset() + 1).contains(LogText.INVALID)
+              ? LogText.INVALID_REASON
+              : Json.reason(failure).lines().findFirst().orElse("");
+      throw new UnreadableLogException(
+          "is broken near column %s of line %s: %s"
+              .formatted(at.getColumnNr(), at.getLineNr(), reason));
+    }
+    LineNumberReader reader = new LineNumberReader(new SequenceReader(new StringReader(rest), in));
+    reader.setLineNumber(startLine);
+    return reader;
+  }
+
+  /** Passes over blank lines. {@code readLine} would hold a line of any length. */
+  private @Nullable Piece nextLine(LineNumberReader reader) throws IOException {
+    StringBuilder text = new StringBuilder();
+    int line = reader.getLineNumber();
+    long length = 0;
+    for (long count = 0; count <= maxLength + MAX_SKIPPED; count++) {
+      int c = reader.read();
+      if (c < 0 || (c == '\n' && length > 0)) {
+        return length == 0 ? null : piece(line, length, text.toString());
+      } else if (length == 0 && (Character.isWhitespace(c) || c == '\ufeff')) {
+        line = reader.getLineNumber(); // Files that were joined have a byte order mark each.
+      } else if (length++ < maxLength) {
+        text.append((char) c);
+      }
+    }
+    throw new UnreadableLogException(
+        "has more than %s MiB of blank space or of text without an end in line %s; write each event as a JSON object of its own"
+            .formatted(MAX_SKIPPED >> 20, line));
+  }
+
+  private Piece piece(int line, long length, String text) {
     place = new Place(line, line == place.line() ? place.number() + 1 : 1);
-    if (first < 0) {
-      isInArray = false;
-      return new Piece(place, 0, new byte[0], "the array has no ']': the log is cut off");
-    }
-    pieceStart = offset();
-    keepsPiece = true;
-    if (first != '{') {
-      takeLine(isInArray ? ",]{" : "");
-    } else if (takeObject()) {
-      takeStrayMembers();
-    }
-    long bytes = offset() - pieceStart;
-    if (!keepsPiece) {
-      String problem =
-          "the text has %s bytes; the most for one event is %s".formatted(bytes, maxPieceBytes);
-      return new Piece(place, bytes, new byte[0], problem);
-    }
-    keepsPiece = false;
-    int from = (int) (pieceStart - dropped);
-    int to = position;
-    while (isSpace(buffer[to - 1])) {
-      to--;
-    }
-    return new Piece(place, bytes, Arrays.copyOfRange(buffer, from, to), null);
+    return new Piece(place, length, length > maxLength ? null : text);
   }
 
-  /** Returns the first byte of the next piece, or -1. */
-  private int skipSeparators() throws IOException {
-    long from = offset();
-    for (int b = peek(0); b >= 0; b = peek(0)) {
-      if (b == 0xef && peek(1) == 0xbb && peek(2) == 0xbf) {
-        position += 2; // Files that were joined have a byte order mark each.
-      } else if (b == '[' && !isInArray && "{]".indexOf(peek(afterSpace(1, true))) >= 0) {
-        isInArray = true;
-        hadArray = true;
-      } else if (b == ']' && isInArray) {
-        isInArray = false;
-      } else if (!isSpace(b) && b != ',' && b != RECORD_SEPARATOR && b != DOS_END_OF_FILE) {
-        return b;
+  private String keptUpTo(long end) {
+    return kept.substring((int) (start - keptFrom), (int) Math.min(end - keptFrom, kept.length()));
+  }
+
+  /** Keeps the text from the latest object on. */
+  private final class Keeping extends FilterReader {
+    Keeping(Reader text) {
+      super(text);
+    }
+
+    @Override
+    public int read(char[] target, int offset, int length) throws IOException {
+      kept.delete(0, (int) (start - keptFrom));
+      keptFrom = start;
+      if (kept.length() > maxLength) {
+        throw new JsonParseException(
+            parser, "the text has over %s characters, the most for one event".formatted(maxLength));
       }
-      advance();
-      if (offset() - from > MAX_SKIPPED) {
-        throw endless("blank space after " + (place.line() == 0 ? "its beginning" : place));
-      }
+      int count = super.read(target, offset, length);
+      kept.append(target, offset, Math.max(0, count));
+      return count;
     }
-    return -1;
-  }
-
-  /** Returns whether the object is closed. */
-  private boolean takeObject() throws IOException {
-    long indent = offset() - lineStart;
-    boolean isBroken = offset() < scannedTo;
-    ResumePoint next = null;
-    int depth = 0;
-    int last = 0;
-    boolean isInString = false;
-    boolean isNewLine = false;
-    for (int b = peek(0); b >= 0; b = peek(0)) {
-      if (b == '\n' || b == '\r') {
-        isBroken |= isInString;
-        isInString = false;
-        isNewLine = true;
-      } else if (isInString) {
-        isInString = b != '"';
-        if (b == '\\' && peek(1) >= ' ') {
-          position++;
-        } else if (isInString) {
-          skipToLastPlainByte();
-        }
-      } else if (!isSpace(b)) {
-        if (b == '{' && isNewLine && offset() - lineStart <= indent) {
-          if (isBroken || !keepsPiece || ":[,".indexOf(last) < 0) {
-            break;
-          } else if (next == null) {
-            next = new ResumePoint(offset(), line, lineStart);
-          }
-        }
-        isNewLine = false;
-        isInString = b == '"';
-        last = b;
-        depth += b == '{' || b == '[' ? 1 : b == '}' || b == ']' ? -1 : 0;
-        if (depth == 0 && b == '}') {
-          take();
-          return true;
-        } else if (depth == 0) {
-          break;
-        }
-      }
-      if (next != null && offset() - pieceStart >= maxPieceBytes) {
-        break;
-      }
-      take();
-    }
-    if (next != null) {
-      scannedTo = offset();
-      position = (int) (next.offset() - dropped);
-      line = next.line();
-      lineStart = next.lineStart();
-    }
-    return false;
-  }
-
-  /** Most bytes of a log are in strings, and need no closer look. */
-  private void skipToLastPlainByte() {
-    int at = position + 1;
-    while (at < end && buffer[at] != '"' && buffer[at] != '\\' && (buffer[at] & 0xff) >= ' ') {
-      at++;
-    }
-    position = at - 1;
-  }
-
-  /** An object that a brace too many has closed early must not pass for a whole event. */
-  private void takeStrayMembers() throws IOException {
-    boolean hasLines = line > place.line();
-    int ahead = afterSpace(0, hasLines);
-    if (peek(ahead) == ',') {
-      ahead = afterSpace(ahead + 1, hasLines);
-    }
-    if (peek(ahead) == '"' || peek(ahead) == '}') {
-      for (; ahead > 0; ahead--) {
-        take();
-      }
-      takeLine(isInArray ? "{" : "");
-    }
-  }
-
-  private void takeLine(String otherEnds) throws IOException {
-    int b;
-    do {
-      take();
-      b = peek(0);
-    } while (b >= 0 && b != '\n' && b != '\r' && otherEnds.indexOf(b) < 0);
-  }
-
-  private void take() throws IOException {
-    advance();
-    long excess = offset() - pieceStart - maxPieceBytes;
-    if (excess > MAX_SKIPPED) {
-      throw endless("text without an end in " + place);
-    }
-    keepsPiece &= excess <= 0;
-  }
-
-  private static UnreadableLogException endless(String what) {
-    return new UnreadableLogException(
-        "has more than %s MiB of %s; write each event as a JSON object of its own"
-            .formatted(MAX_SKIPPED >> 20, what));
-  }
-
-  private int afterSpace(int from, boolean acrossLines) throws IOException {
-    int ahead = from;
-    while (ahead < MAX_LOOKAHEAD
-        && (acrossLines ? isSpace(peek(ahead)) : peek(ahead) == ' ' || peek(ahead) == '\t')) {
-      ahead++;
-    }
-    return ahead;
-  }
-
-  private static boolean isSpace(int b) {
-    return b == ' ' || b == '\n' || b == '\r' || b == '\t';
-  }
-
-  private long offset() {
-    return dropped + position;
-  }
-
-  private void advance() throws IOException {
-    int b = buffer[position++];
-    if (b == '\n' || (b == '\r' && peek(0) != '\n')) {
-      line++;
-      lineStart = offset();
-    }
-  }
-
-  private int peek(int ahead) throws IOException {
-    while (position + ahead >= end) {
-      if (!fill()) {
-        return -1;
-      }
-    }
-    return buffer[position + ahead] & 0xff;
-  }
-
-  private boolean fill() throws IOException {
-    if (end == buffer.length) {
-      int from = keepsPiece ? (int) (pieceStart - dropped) : position;
-      byte[] target = end - from > end / 2 ? new byte[2 * end] : buffer;
-      System.arraycopy(buffer, from, target, 0, end - from);
-      buffer = target;
-      dropped += from;
-      position -= from;
-      end -= from;
-    }
-    int count = in.read(buffer, end, buffer.length - end);
-    end += Math.max(0, count);
-    if (dropped + end > maxBytes) {
-      throw new UnreadableLogException.TooLong(
-          String.format(Locale.ROOT, "%,d bytes (uncompressed)", maxBytes));
-    }
-    return count >= 0;
   }
 }

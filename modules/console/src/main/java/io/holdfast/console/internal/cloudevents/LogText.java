@@ -1,134 +1,125 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.cloudevents;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.commons.io.ByteOrderMark.UTF_16BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_16LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_8;
 
+import com.fasterxml.jackson.core.ErrorReportConfiguration;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.io.ContentReference;
+import com.fasterxml.jackson.core.io.IOContext;
+import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
+import com.fasterxml.jackson.core.util.BufferRecycler;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.PushbackInputStream;
 import java.io.Reader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.nio.charset.CodingErrorAction;
+import java.util.Locale;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
+import org.apache.commons.io.input.BoundedInputStream;
+import org.apache.commons.io.input.CloseShieldInputStream;
 
-/** The text of a log in UTF-8. Its first bytes tell its compression and its encoding. */
-final class LogText implements AutoCloseable {
-  private static final int HEAD_BYTES = 4 << 10;
+/**
+ * The text of a log, unpacked and decoded.
+ *
+ * <p>Jackson only detects the encoding, because its own decoding accepts invalid UTF-8 and UTF-16.
+ * The JDK's {@code GZIPInputStream} would end in silence at a member with a damaged header.
+ */
+final class LogText extends Reader {
+  /** Stands for invalid bytes. JSON allows it nowhere, so parsing fails in the line with them. */
+  static final String INVALID = "\0";
 
-  // A byte order mark, or the zeros of the first characters, which are ASCII.
-  private static final Pattern IS_32_BE = Pattern.compile("\\x00\\x00(\\xfe\\xff|\\x00[\\t-~])");
-  private static final Pattern IS_32_LE = Pattern.compile("(\\xff\\xfe|[\\t-~]\\x00)\\x00\\x00");
-  private static final Pattern IS_16_BE = Pattern.compile("\\xfe\\xff|(\\x00[\\t-~]){2}");
-  private static final Pattern IS_16_LE = Pattern.compile("\\xff\\xfe|([\\t-~]\\x00){2}");
+  static final String INVALID_REASON =
+      "bytes that are not text; save the log as JSON in UTF-8, plain or gzip";
 
-  private final @Nullable GzipMembers gzip;
-  private final InputStream utf8;
-  private final @Nullable String guessedFormat;
+  private static final ByteOrderMark[] MARKS = {UTF_8, UTF_16BE, UTF_16LE, UTF_32BE, UTF_32LE};
+
+  private final long maxBytes;
+  private final boolean isGzip;
+  private final BoundedInputStream bytes;
+  private final Reader decoded;
 
   /**
-   * @throws UnreadableLogException if the first bytes are those of another format
+   * @param file stays open
    */
-  LogText(InputStream file) throws IOException {
-    PushbackInputStream in = new PushbackInputStream(file, HEAD_BYTES);
-    gzip = head(in).startsWith("\037\213") ? new GzipMembers(in) : null;
-    if (gzip != null) {
-      in = new PushbackInputStream(gzip, HEAD_BYTES);
-    }
-    String head = head(in);
-    String format = OtherFormats.bySignature(head);
-    if (format != null) {
-      throw refusal(format, gzip != null);
-    }
-    Charset charset = charset(head);
-    utf8 = charset.equals(UTF_8) ? in : new Transcoded(in, charset);
-    guessedFormat = OtherFormats.guess(new String(head.getBytes(ISO_8859_1), charset));
-  }
-
-  InputStream utf8() {
-    return utf8;
-  }
-
-  /** Refuses a log in which no event was found, if its text looks like another format. */
-  void refuseOtherFormat() throws UnreadableLogException {
-    if (guessedFormat != null) {
-      throw refusal(guessedFormat, gzip != null);
+  LogText(InputStream file, long maxBytes) throws IOException {
+    this.maxBytes = maxBytes;
+    InputStream in = new BufferedInputStream(CloseShieldInputStream.wrap(file));
+    byte[] head = head(in);
+    isGzip = GzipCompressorInputStream.matches(head, head.length);
+    try {
+      if (isGzip) {
+        var gzip = GzipCompressorInputStream.builder().setDecompressConcatenated(true);
+        in = new BufferedInputStream(gzip.setInputStream(in).get());
+      }
+      Charset charset = charset(head(in));
+      bytes = BoundedInputStream.builder().setInputStream(in).get();
+      decoded =
+          new InputStreamReader(
+              BOMInputStream.builder().setInputStream(bytes).setByteOrderMarks(MARKS).get(),
+              charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(INVALID));
+    } catch (IOException e) {
+      throw explained(e);
     }
   }
 
-  private static UnreadableLogException refusal(String format, boolean isInGzip) {
-    return new UnreadableLogException(
-        "is %s%s; a log must be CloudEvents in JSON (JSON lines, an array, or objects over several lines), plain or gzip"
-            .formatted(format, isInGzip ? " inside gzip" : ""));
+  /** The first bytes. They stay in the stream. */
+  private static byte[] head(InputStream in) throws IOException {
+    in.mark(4);
+    byte[] head = in.readNBytes(4);
+    in.reset();
+    return head;
   }
 
-  /** The first bytes, one character for each. They stay in the stream. */
-  private static String head(PushbackInputStream in) throws IOException {
-    byte[] head = in.readNBytes(HEAD_BYTES);
-    in.unread(head);
-    return new String(head, ISO_8859_1);
-  }
-
-  private static Charset charset(String head) {
-    if (IS_32_BE.matcher(head).lookingAt()) {
-      return Charset.forName("UTF-32BE");
-    } else if (IS_32_LE.matcher(head).lookingAt()) {
-      return Charset.forName("UTF-32LE");
-    } else if (IS_16_BE.matcher(head).lookingAt()) {
-      return UTF_16BE;
+  private static Charset charset(byte[] head) throws UnreadableLogException {
+    try (IOContext context =
+        new IOContext(
+            StreamReadConstraints.defaults(),
+            StreamWriteConstraints.defaults(),
+            ErrorReportConfiguration.defaults(),
+            new BufferRecycler(),
+            ContentReference.unknown(),
+            /* managedResource= */ false)) {
+      var detector = new ByteSourceJsonBootstrapper(context, head, 0, head.length);
+      return Charset.forName(detector.detectEncoding().getJavaName());
+    } catch (IOException e) {
+      throw new UnreadableLogException("begins with " + INVALID_REASON);
     }
-    return IS_16_LE.matcher(head).lookingAt() ? UTF_16LE : UTF_8;
   }
 
-  /** Leaves the file open. */
   @Override
-  public void close() {
-    if (gzip != null) {
-      gzip.close();
+  public int read(char[] target, int offset, int length) throws IOException {
+    int count;
+    try {
+      count = decoded.read(target, offset, length);
+    } catch (IOException e) {
+      throw explained(e);
     }
+    if (bytes.getCount() > maxBytes) {
+      throw new UnreadableLogException.TooLong(
+          String.format(Locale.ROOT, "%,d bytes (uncompressed)", maxBytes));
+    }
+    return count;
   }
 
-  private static final class Transcoded extends BlockInput {
-    private final Reader reader;
-    private final Charset charset;
-    private final char[] chars = new char[1 << 14];
-    private ByteBuffer bytes = ByteBuffer.allocate(0);
+  private IOException explained(IOException failure) {
+    return isGzip && !(failure instanceof UnreadableLogException)
+        ? new UnreadableLogException(
+            "cannot be read: its gzip data is cut off or damaged; copy or compress it again")
+        : failure;
+  }
 
-    Transcoded(InputStream in, Charset charset) {
-      this.reader = new InputStreamReader(in, charset.newDecoder());
-      this.charset = charset;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-      if (!bytes.hasRemaining() && !fill()) {
-        return -1;
-      }
-      int count = Math.min(length, bytes.remaining());
-      bytes.get(target, offset, count);
-      return count;
-    }
-
-    private boolean fill() throws IOException {
-      try {
-        int count = reader.read(chars, 0, chars.length - 1);
-        if (count < 0) {
-          return false;
-        } else if (Character.isHighSurrogate(chars[count - 1])) {
-          chars[count++] = (char) reader.read();
-        }
-        bytes = ByteBuffer.wrap(new String(chars, 0, count).getBytes(UTF_8));
-        return true;
-      } catch (CharacterCodingException e) {
-        throw new UnreadableLogException(
-            "begins as text in %s, but is cut off or has other bytes; save it again, in UTF-8"
-                .formatted(charset));
-      }
-    }
+  @Override
+  public void close() throws IOException {
+    decoded.close();
   }
 }

@@ -178,7 +178,7 @@ public record StoredForm(
   public void addTo(ObjectNode line) {
     try {
       line.remove(ATTRIBUTE); // The import of an earlier release may have kept it as metadata.
-      NewEvent<JsonNode> event = PARSER.parse(Json.MAPPER.writeValueAsBytes(line)).event();
+      NewEvent<JsonNode> event = PARSER.parse(Json.MAPPER.writeValueAsString(line)).event();
       StoredForm plain = plain(event);
       if (!plain.equals(this) || PayloadTypes.isBinary(event)) {
         ByteString bytes = data.payload().bytes();

@@ -1,102 +1,68 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.cloudevents;
 
-import static java.util.Objects.requireNonNullElse;
+import static java.lang.Integer.parseInt;
 
 import java.time.DateTimeException;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Converts every text that names exactly one instant to RFC 3339, as CloudEvents require it. */
+/** Converts times to RFC 3339, as CloudEvents require it. */
 final class Times {
   private static final String EXAMPLE = "2024-03-01T10:00:00";
 
-  // Both have the same groups.
+  /** Unlike {@code java.time}, it allows leap seconds and any number of digits. */
   private static final Pattern RFC_3339 =
       Pattern.compile(
-          "(\\d{4})-(\\d\\d)-(\\d\\d)[Tt](\\d\\d):(\\d\\d):(\\d\\d)(?:\\.(\\d+))?([Zz]|[+-]\\d\\d:\\d\\d)");
-  private static final Pattern YEAR_FIRST =
-      Pattern.compile(
-          "(?i)(\\d{4})[-/.]?(\\d\\d)[-/.]?(\\d\\d)(?:[T_]|\\h+)"
-              + "(\\d\\d|\\d(?=:)):?(\\d\\d)(?::?(\\d\\d)(?:[.,](\\d+))?)?\\h*(.*)");
-  private static final Pattern UTC = Pattern.compile("(?i)(Z|UTC?|GMT)(\\[.*])?");
-  private static final Pattern OFFSET =
-      Pattern.compile(
-          "(?:UTC|GMT)?([-+\u2212])(\\d\\d?)(?::?(\\d\\d))?(?:\\h+[A-Z]{2,5}|\\h*\\[.*])?");
-  private static final Pattern REGION = Pattern.compile("\\[?(\\w+/[\\w/+-]+)]?");
+          "(\\d{4})-(\\d\\d)-(\\d\\d)[Tt]([01]\\d|2[0-3]):[0-5]\\d:([0-5]\\d|60)(\\.\\d+)?"
+              + "([Zz]|[+-](0\\d|1[0-7]):[0-5]\\d)");
+
+  /** A formatter would not keep the number of its digits. */
+  private static final Pattern FRACTION = Pattern.compile("(?<=:\\d\\d:\\d\\d|T\\d{6})[.,](\\d+)");
+
+  private static final DateTimeFormatter OTHER_FORMS =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .appendValue(ChronoField.YEAR, 4)
+          .appendPattern("[-][/]MM[-][/]dd['T'][ ][H:mm[:ss]][HHmmss][ ][XXX][X][ ]['['VV']']")
+          .optionalStart()
+          .appendOffset("+HH:MM", "UTC")
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
 
   private Times() {}
 
   /** A text in RFC 3339 stays as it is. Others keep their offset and all digits. */
   static String toRfc3339(String time) throws BrokenLineException {
-    Matcher parts = RFC_3339.matcher(time);
-    boolean isRfc3339 = parts.matches();
     try {
-      if (!isRfc3339 && !parts.usePattern(YEAR_FIRST).reset(time.strip()).matches()) {
-        return otherForm(time.strip());
-      }
-      String second = requireNonNullElse(parts.group(6), "00");
-      LocalDateTime minute =
-          LocalDateTime.of(
-              number(parts, 1),
-              number(parts, 2),
-              number(parts, 3),
-              number(parts, 4),
-              number(parts, 5));
-      if (Integer.parseInt(second) > 60) { // 60 is a leap second
-        throw new DateTimeException(second);
-      }
-      if (isRfc3339) {
-        var _ = ZoneOffset.of(parts.group(8).replace('z', 'Z')); // checks its range
+      Matcher date = RFC_3339.matcher(time);
+      if (date.matches()) {
+        var _ = // checks month and day
+            LocalDate.of(parseInt(date.group(1)), parseInt(date.group(2)), parseInt(date.group(3)));
         return time;
       }
-      String local = minute + ":" + second + (parts.group(7) == null ? "" : "." + parts.group(7));
-      return local + offset(time, parts.group(8), minute, local);
+      Matcher fraction = FRACTION.matcher(time.strip());
+      String digits = fraction.find() ? "." + fraction.group(1) : "";
+      TemporalAccessor parsed = OTHER_FORMS.parse(fraction.replaceFirst(""));
+      String local = DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(LocalDateTime.from(parsed));
+      if (!parsed.isSupported(ChronoField.OFFSET_SECONDS)) {
+        throw refusal(time, "has no zone", local + digits);
+      }
+      return local + digits + ZoneOffset.from(parsed);
     } catch (DateTimeException e) {
-      throw refusal(time, "is no valid date with time and zone", EXAMPLE);
+      throw refusal(time, "is no valid date with time and offset", EXAMPLE);
     }
-  }
-
-  private static String otherForm(String time) {
-    DateTimeFormatter form =
-        time.contains(" ")
-            ? DateTimeFormatter.RFC_1123_DATE_TIME
-            : DateTimeFormatter.ISO_OFFSET_DATE_TIME;
-    return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(OffsetDateTime.parse(time, form));
-  }
-
-  private static ZoneOffset offset(String time, String zone, LocalDateTime minute, String local)
-      throws BrokenLineException {
-    Matcher offset = OFFSET.matcher(zone);
-    if (offset.matches()) {
-      int sign = offset.group(1).equals("+") ? 1 : -1;
-      return ZoneOffset.ofHoursMinutes(sign * number(offset, 2), sign * number(offset, 3));
-    } else if (UTC.matcher(zone).matches()) {
-      return ZoneOffset.UTC;
-    } else if (zone.isEmpty()) {
-      throw refusal(time, "has no zone", local);
-    }
-    Matcher region = REGION.matcher(zone);
-    List<ZoneOffset> offsets =
-        region.matches()
-            ? ZoneId.of(region.group(1)).getRules().getValidOffsets(minute)
-            : List.of();
-    // A region has two offsets, or none, while its clocks are changed.
-    if (offsets.size() != 1) {
-      throw refusal(time, "has no certain offset from UTC", local);
-    }
-    return offsets.get(0);
-  }
-
-  private static int number(Matcher parts, int group) {
-    return Integer.parseInt(requireNonNullElse(parts.group(group), "0"));
   }
 
   static BrokenLineException noText(String value) {

@@ -15,10 +15,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ContainerNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.holdfast.serialization.SerializationException;
 import java.io.IOException;
@@ -195,6 +197,9 @@ public final class Json {
    * pair, which cannot be stored.
    */
   public static boolean isUnicode(JsonNode json) {
+    if (!(json instanceof ContainerNode<?>)) {
+      return !(json instanceof TextNode text) || isUnicode(text.textValue());
+    }
     for (Map.Entry<String, JsonNode> member : json.properties()) {
       if (!isUnicode(member.getKey())) {
         return false;
@@ -205,7 +210,7 @@ public final class Json {
         return false;
       }
     }
-    return !json.isTextual() || isUnicode(json.textValue());
+    return true;
   }
 
   private static boolean isUnicode(String text) {

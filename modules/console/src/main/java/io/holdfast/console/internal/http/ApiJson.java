@@ -14,16 +14,15 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.console.internal.common.Json;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
  * Reads and writes the JSON of the API strictly, with every digit of every number. The nesting
@@ -33,7 +32,6 @@ public final class ApiJson {
   private static final int MAX_NESTING = 500;
   private static final int MAX_WRITTEN_NESTING = 10_000;
   private static final int MAX_TOKENS = 1_000_000;
-  private static final byte BOM = (byte) 0xEF;
 
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
@@ -108,7 +106,8 @@ public final class ApiJson {
     try (JsonParser parser =
         FACTORY.createParser(
             new InputStreamReader(
-                new ByteArrayInputStream(text), StandardCharsets.UTF_8.newDecoder()))) {
+                BOMInputStream.builder().setByteArray(text).get(),
+                StandardCharsets.UTF_8.newDecoder()))) {
       JsonNode json = Json.read(parser);
       if (json.isMissingNode()) {
         throw Problem.badRequest(what + " is empty; it must be JSON in UTF-8");
@@ -124,11 +123,7 @@ public final class ApiJson {
     } catch (NumberFormatException e) {
       throw Problem.badRequest(what + " has a number that is out of range: " + e.getMessage());
     } catch (IOException e) {
-      throw Problem.badRequest(
-          "%s is no text in UTF-8%s"
-              .formatted(
-                  what,
-                  Arrays.copyOf(text, 1)[0] == BOM ? "; send it without a byte order mark" : ""));
+      throw Problem.badRequest(what + " is no text in UTF-8");
     }
   }
 
