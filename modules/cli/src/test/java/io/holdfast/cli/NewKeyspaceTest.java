@@ -86,7 +86,7 @@ class NewKeyspaceTest {
     throw new AssertionError("no version");
   }
 
-  /** Tables of the last schema version, which nodes go on using. */
+  /** As in a rolling upgrade. */
   @Test
   void migratesTablesThatNodesUse() throws Exception {
     execute(tool.printSchema());
@@ -95,37 +95,17 @@ class NewKeyspaceTest {
         ALTER TABLE KEYSPACE_NAME.durable_states DROP refused_writes;
         ALTER TABLE KEYSPACE_NAME.streams WITH speculative_retry = '99p';
         ALTER TABLE KEYSPACE_NAME.snapshots WITH speculative_retry = '95p';
-        UPDATE KEYSPACE_NAME.settings SET value = '6' WHERE name = 'schema-version';
         UPDATE KEYSPACE_NAME.settings SET value = '10' WHERE name = 'partition-size'\
         """);
     Tool.Result added = tool.run("schema", "migrate", "--yes");
     assertThat(added.err()).contains("missing: durable_states.refused_writes", "ALTER TABLE");
-    assertThat(added.out()).doesNotContain("missing").contains("has schema version 6");
-    assertThat(version()).isEqualTo("6");
+    assertThat(added.code()).as(added.toString()).isEqualTo(ExitCode.FINE);
     assertThat(List.of("events", "streams", "snapshots"))
         .map(this::speculativeRetry)
         .containsExactly("MIN(99p,50ms)", "MIN(99p,50ms)", "95p");
 
     try (Application running = Application.start(CASSANDRA.config(), tool.keyspace())) {
-      assertThat(running.append("Order|1", 1)).isEqualTo(1);
-      Tool.Result asked = tool.answering("no\n", "schema", "migrate");
-      assertThat(asked.code()).isEqualTo(ExitCode.WRONG_USE);
-      assertThat(asked.err()).contains("All nodes of earlier builds must have ended");
-      assertThat(version()).isEqualTo("6");
-
-      Tool.Result migrated = tool.answering("y\n", "schema", "migrate");
-      assertThat(migrated.code()).as(migrated.err()).isEqualTo(ExitCode.FINE);
-      assertThat(migrated.out()).contains("The tables are as this version needs them.");
-      assertThat(version()).isEqualTo("10");
-      assertThat(running.append("Order|1", 1)).isEqualTo(2);
-      try (Application next = Application.start(CASSANDRA.config(), tool.keyspace())) {
-        assertThat(next.append("Order|1", 1)).isEqualTo(3);
-        assertThat(running.append("Order|1", 1)).isEqualTo(4);
-        assertThat(running.append("Order|2", 1)).isEqualTo(1);
-        next.assertWhole(List.of("Order|1", "Order|2"));
-      }
-
-      // With the latest version, too.
+      assertThat(running.append("Order|2", 1)).isEqualTo(1);
       execute("ALTER TABLE KEYSPACE_NAME.streams WITH speculative_retry = '99p'");
       Tool.Result untuned = tool.run("schema", "diff");
       assertThat(untuned.code()).isEqualTo(ExitCode.FINE);
@@ -144,25 +124,26 @@ class NewKeyspaceTest {
   }
 
   @Test
-  void saysThatNodesOfTheFirstVersionMustEndBefore() throws Exception {
+  void migratesTheFirstVersionOnlyIfItsNodesHaveEnded() throws Exception {
     execute(tool.printSchema());
     execute(
         """
         ALTER TABLE KEYSPACE_NAME.events DROP header;
         UPDATE KEYSPACE_NAME.settings SET value = '1' WHERE name = 'schema-version'\
         """);
-    Tool.Result asked = tool.answering("no\n", "schema", "migrate");
+    Tool.Result diff = tool.run("schema", "diff");
+    assertThat(diff.out()).contains("missing: events.header", "outdated:", "schema version 1,");
+    assertThat(diff.code()).isEqualTo(ExitCode.NEGATIVE);
+
+    Tool.Result unsure = tool.run("schema", "migrate", "--yes", "--stopped");
+    assertThat(unsure.err()).contains("Nothing was changed", "--earlier-builds-ended");
+    assertThat(unsure.code()).isEqualTo(ExitCode.WRONG_USE);
+    Tool.Result asked = tool.answering("no\n", "schema", "migrate", "--earlier-builds-ended");
+    assertThat(asked.err()).contains("must have ended");
     assertThat(asked.code()).isEqualTo(ExitCode.WRONG_USE);
-    assertThat(asked.err()).contains("schema version 1", "stop all of them first");
-    tool.run("schema", "migrate", "--yes");
-    assertThat(version()).isEqualTo("3");
-    // The session of this test could be an idle node.
-    assertThat(tool.run("schema", "migrate", "--yes").err()).contains("a Java program at");
-    Tool.Result stopped = tool.run("schema", "migrate", "--yes", "--stopped");
-    assertThat(stopped.err()).contains("a Java program at", "Stop all nodes");
-    assertThat(stopped.code()).isEqualTo(ExitCode.WRONG_USE);
-    assertThat(version()).isEqualTo("3");
-    assertThat(tool.run("schema", "migrate", "--yes", "--earlier-builds-ended").code())
+    assertThat(tool.run("schema", "diff")).isEqualTo(diff);
+
+    assertThat(tool.run("schema", "migrate", "--yes", "--stopped", "--earlier-builds-ended").code())
         .isEqualTo(ExitCode.FINE);
     assertThat(version()).isEqualTo("10");
   }

@@ -165,7 +165,7 @@ class StoreLockTest {
       }
       fit.append("Order|2", 1);
       execute("UPDATE %s.settings SET value = '9' WHERE name = 'schema-version' IF EXISTS");
-      assertDone(run("schema migrate --require-latest --yes"));
+      assertDone(run("schema migrate --yes"));
       assertThat(execute("SELECT streams FROM %s.revocations")).hasSize(1);
       get(append(fit, "Order|2"));
 
@@ -186,10 +186,10 @@ class StoreLockTest {
     start().close();
     execute("UPDATE %s.settings SET value = '9' WHERE name = 'schema-version' IF EXISTS");
     execute("INSERT INTO %s.nodes (node_id, address, schema_version) VALUES (uuid(), 'old', 9)");
-    assertDone(run("schema migrate --yes"));
-    Tool.Result strict = run("schema migrate --yes --require-latest");
-    assertThat(strict.err()).contains("node old supports only version 9", "has schema version 9");
-    assertThat(strict.code()).isEqualTo(ExitCode.NEGATIVE);
+    Tool.Result held = run("schema migrate --yes --earlier-builds-ended");
+    assertThat(held.err()).contains("node old supports only version 9");
+    assertThat(held.code()).isEqualTo(ExitCode.WRONG_USE);
+    assertThat(minimumVersion()).isZero();
 
     execute("ALTER TABLE %s.durable_states DROP refused_writes");
     Tool.Result stopped = run("schema migrate --yes --stopped --earlier-builds-ended");
@@ -197,17 +197,15 @@ class StoreLockTest {
     assertThat(stopped.code()).isEqualTo(ExitCode.WRONG_USE);
     assertThat(run("schema migrate --yes").err()).contains("missing: durable_states.refused");
 
-    // The test's own session is an unrelated Java client.
     UnseenNodes.hide(CASSANDRA.session(), tool.keyspace());
-    execute("UPDATE %s.settings SET value = '8' WHERE name = 'schema-version' IF EXISTS");
-    assertDone(run("schema migrate --yes --require-latest"));
+    assertDone(run("schema migrate --yes"));
   }
 
   @Test
   void unlockLowersTheMinimumOnlyToAVersionThatItCanRead() throws Exception {
     start().close();
     execute("UPDATE %s.settings SET value = '9' WHERE name = 'schema-version' IF EXISTS");
-    assertDone(run("schema migrate --yes --require-latest"));
+    assertDone(run("schema migrate --yes"));
     assertThat(run("unlock --yes").out()).contains("was not locked");
     assertThat(minimumVersion()).isEqualTo(Schema.VERSION);
 

@@ -27,9 +27,6 @@ public final class Call {
   private final Map<String, UnansweredAttempts> byStream = new HashMap<>();
 
   @GuardedBy("this")
-  private boolean mayHaveReachedEarlierRelease;
-
-  @GuardedBy("this")
   private boolean isUntraceable;
 
   @GuardedBy("this")
@@ -74,17 +71,9 @@ public final class Call {
     byStream.put(streamId, unanswered(streamId).with(ticket));
   }
 
-  /**
-   * Records that an attempt may have reached a node of an earlier release, which ignores tickets.
-   */
-  public synchronized void addEarlierRelease() {
-    mayHaveReachedEarlierRelease = true;
-  }
-
   /** Whether an earlier attempt may have taken effect while its stream was at this version. */
   public synchronized boolean mayHaveActedAt(long version) {
-    return mayHaveReachedEarlierRelease
-        || byStream.values().stream().anyMatch(earlier -> earlier.afterVersion() <= version);
+    return byStream.values().stream().anyMatch(earlier -> earlier.afterVersion() <= version);
   }
 
   /** Whether an earlier attempt may have taken effect. */

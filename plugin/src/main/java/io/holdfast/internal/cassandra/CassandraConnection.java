@@ -18,8 +18,6 @@ import io.holdfast.internal.cassandra.events.WriteSignals;
 import io.holdfast.internal.cassandra.log.LogSignals;
 import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.cassandra.retries.Failures;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
-import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StorageDemands;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.ContactPoints;
@@ -119,10 +117,6 @@ final class CassandraConnection {
   private volatile @Nullable StoreStart running;
 
   private volatile boolean closed;
-  private volatile boolean makesCopies;
-
-  /** Null until this node is connected. */
-  private volatile @Nullable SettingsTable settingsTable;
 
   CassandraConnection(ActorSystem system, CassandraSettings settings, ReadBudget reads) {
     this.system = system;
@@ -161,23 +155,6 @@ final class CassandraConnection {
 
   CassandraSettings settings() {
     return settings;
-  }
-
-  /** Whether this node copies small batches; false until it is connected. */
-  boolean makesCopies() {
-    return makesCopies;
-  }
-
-  /** See {@link SchemaVersion#hasEarlyEntries}; false until this node is connected. */
-  boolean hasEarlyEntries() {
-    SettingsTable table = settingsTable;
-    return table != null && table.lastVersion().hasEarlyEntries();
-  }
-
-  /** See {@link SchemaVersion#hasBids}; false until this node is connected. */
-  boolean hasBids() {
-    SettingsTable table = settingsTable;
-    return table != null && table.lastVersion().hasBids();
   }
 
   Measurements measurements() {
@@ -498,8 +475,6 @@ final class CassandraConnection {
         .run()
         .whenComplete((ready, failure) -> {
           if (failure == null) {
-            makesCopies = settings.copies() && ready.version().hasCopies();
-            settingsTable = ready.settings();
             running = attempt;
           }
           if (failure != null || closed) {

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
-
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.internal.cassandra.events.EventOutlines;
 import io.holdfast.internal.cassandra.events.EventPages;
@@ -17,7 +14,6 @@ import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.criteria.Truncation;
 import io.holdfast.internal.errors.StorageException;
-import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.Decision;
@@ -284,12 +280,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
-  public boolean hasBids() {
-    return connection.hasBids();
-  }
-
-  @Override
-  public CompletionStage<Boolean> announce(String persistenceId, Bid bid) {
+  public CompletionStage<Void> announce(String persistenceId, Bid bid) {
     return connection
         .admission()
         .thenCompose(node ->
@@ -329,21 +320,6 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   public CompletionStage<RowUpdate> recordCheck(
       String persistenceId, UUID transaction, long expectedEpoch) {
     return with(tables -> tables.streams().recordCheck(persistenceId, transaction, expectedEpoch));
-  }
-
-  /**
-   * Completes if the schema version allows transactions. Otherwise fails with effect {@code NONE},
-   * because nodes of earlier releases may run, which would treat an undecided batch as committed.
-   */
-  public CompletionStage<Void> allowTransactions() {
-    return with(tables ->
-        tables.version().hasTransactions()
-            ? completedFuture(null)
-            : failedFuture(
-                new StorageException(
-                    "keyspace '%s' has a schema version in which no append can go to several streams. When all nodes run this build, change it as the log of this node's start says, and start the nodes again"
-                        .formatted(connection.settings().keyspace()),
-                    Effect.NONE)));
   }
 
   @Override
@@ -433,15 +409,10 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public CompletionStage<Void> insertLogRow(UUID writer, LogRow row) {
     return with(tables ->
-            tables.version().hasLanes() && connection.logSignals().hasSeveralReaders()
+            connection.logSignals().hasSeveralReaders()
                 ? tables.commitLog().insertByLane(writer, row)
                 : tables.commitLog().insert(writer, row))
         .thenAccept(stored -> connection.logSignals().written(writer, row));
-  }
-
-  @Override
-  public boolean allowsEntriesInOffsets() {
-    return hasBids(); // Both need the same schema version.
   }
 
   @Override
@@ -451,7 +422,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public @Nullable ByteBuffer copyOf(Batch<EventRow> batch, LogEntry entry) {
-    return connection.makesCopies() ? CopyFormat.encode(batch, entry) : null;
+    return connection.settings().copies() ? CopyFormat.encode(batch, entry) : null;
   }
 
   @Override
@@ -473,7 +444,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public boolean logsEarly(long rows) {
-    return rows == 1 && connection.hasEarlyEntries();
+    return rows == 1;
   }
 
   @Override

@@ -2,7 +2,6 @@
 package io.holdfast.internal.cassandra;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
@@ -13,7 +12,6 @@ import io.holdfast.internal.cassandra.states.DurableStatesTable;
 import io.holdfast.internal.cassandra.states.StoredState;
 import io.holdfast.internal.cassandra.table.PersistenceIdPages;
 import io.holdfast.internal.errors.StorageException;
-import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.time.Duration;
 import java.util.Optional;
@@ -53,22 +51,6 @@ public final class DurableStateStorage {
   public CompletionStage<PersistenceIdPages> readIds(Optional<String> firstId) {
     return states(table ->
         completedFuture(table.readIds(firstId.orElse(null), connection.settings().pageSize())));
-  }
-
-  /**
-   * Completes if the logs have every write. Fails with effect {@code NONE} if there may be nodes of
-   * builds that do not log them.
-   */
-  public CompletionStage<Void> requireLogged() {
-    return StorageException.withoutEffect(connection.tables())
-        .thenCompose(tables ->
-            tables.version().logsStates()
-                ? completedFuture(null)
-                : failedFuture(
-                    new StorageException(
-                        "keyspace '%s' has a schema version in which changes of durable states cannot be queried. When all nodes run this build, change it as the log of this node's start says, and start the nodes again"
-                            .formatted(connection.settings().keyspace()),
-                        Effect.NONE)));
   }
 
   private <T> CompletionStage<T> states(

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.events.RevocationsTable;
@@ -18,7 +16,6 @@ import io.holdfast.internal.cassandra.requests.DiskUsage;
 import io.holdfast.internal.cassandra.requests.GroupedWrites;
 import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.schema.Schema;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.snapshots.SnapshotChunksTable;
@@ -33,14 +30,11 @@ import io.holdfast.internal.cassandra.subscriptions.SubscriptionInstancesTable;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionsTable;
 import io.holdfast.internal.cassandra.table.Statements;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 
 /**
  * The tables of one keyspace on a connected session.
  *
  * @param storeId the name of the keyspace in offsets of the feed
- * @param version the schema version that the keyspace had when the session was opened
  */
 public record Tables(
     EventsTable events,
@@ -63,8 +57,7 @@ public record Tables(
     SettingsTable settings,
     DiskUsage diskUsage,
     String clusterName,
-    String storeId,
-    SchemaVersion version) {
+    String storeId) {
   /**
    * The tables of a keyspace whose schema is ready.
    *
@@ -81,25 +74,17 @@ public record Tables(
     GroupedWrites writes = new GroupedWrites(requests, settings);
     SnapshotsTable snapshots = new SnapshotsTable(requests, statements);
     SnapshotChunksTable chunks = new SnapshotChunksTable(requests, statements);
-    SchemaVersion version = SchemaVersion.of(stored);
-    EventCopiesTable copies =
-        new EventCopiesTable(requests, statements, settings, version.hasLanes());
+    EventCopiesTable copies = new EventCopiesTable(requests, statements, settings);
     return new Tables(
         new EventsTable(requests, statements, settings, writes, reads),
-        new StreamsTable(
-            requests, statements, settings, writes, /* birthsNeedClaim= */ !version.hasBirths()),
+        new StreamsTable(requests, statements, settings, writes),
         new RevocationsTable(requests, statements),
         new TransactionsTable(requests, statements),
         new CommitLogTable(requests, statements),
         copies,
         new CopyRemoval(requests, statements, new Partitions(settings.partitionSize()), copies),
         new UnloggedBatchesTable(requests, statements),
-        new WritersTable(
-            requests,
-            statements,
-            address,
-            Schema.VERSION,
-            /* proposes= */ version.number() > Schema.CLAIMING_VERSION),
+        new WritersTable(requests, statements, address, Schema.VERSION),
         new SnapshotWrites(snapshots, chunks, reads),
         new SnapshotLoads(snapshots, chunks, reads),
         new StreamSnapshotsTable(requests, statements, reads, settings),
@@ -108,19 +93,9 @@ public record Tables(
         new SubscriptionsTable(requests, statements),
         new SubscriptionInstancesTable(requests, statements),
         new ParkedEventsTable(requests, statements),
-        new SettingsTable(requests, statements, version),
+        new SettingsTable(requests, statements),
         new DiskUsage(requests),
         requests.clusterName(),
-        String.valueOf(stored.get(Schema.STORE_ID)),
-        version);
-  }
-
-  /**
-   * Whether the keyspace allows a feature now. Its version may have been raised since the start.
-   */
-  public CompletionStage<Boolean> allows(Predicate<SchemaVersion> feature) {
-    return feature.test(version)
-        ? completedFuture(true)
-        : settings.version().thenApply(feature::test);
+        String.valueOf(stored.get(Schema.STORE_ID)));
   }
 }

@@ -16,7 +16,6 @@ import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.failover.Readiness;
@@ -487,12 +486,8 @@ public final class ShardedStreams implements Streams {
 
   /** Keeps shards away from the nodes that cannot use the keyspace. */
   static ShardAllocationStrategy allocation(ActorSystem<?> system, EventStoreSettings settings) {
-    CassandraStorage storage = CassandraStorage.of(system, settings.store());
     return Readiness.start(
-        system.classicSystem(),
-        settings.failover(),
-        () -> mayHost(system, settings),
-        () -> storage.with(tables -> tables.settings().version()).thenApply(SchemaVersion::number));
+        system.classicSystem(), settings.failover(), () -> mayHost(system, settings));
   }
 
   @Override

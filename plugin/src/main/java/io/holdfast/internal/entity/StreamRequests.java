@@ -271,7 +271,6 @@ final class StreamRequests {
       Write write,
       Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    boolean hasOldNodes = failover.hasStrangers(); // Members that may run an earlier release.
     Request request = failover.requests().open(streamId, failover.routeOf(streamId));
     BiConsumer<AttemptSender.Entry, Stamp> sendStamped =
         (sent, stamp) -> {
@@ -295,19 +294,16 @@ final class StreamRequests {
     return request
         .reply()
         .thenApply(type::cast)
-        .whenComplete((reply, failure) -> recordOutcome(entry, write, reply, hasOldNodes));
+        .whenComplete((reply, failure) -> recordOutcome(entry, write, reply));
   }
 
   private static void recordOutcome(
-      AttemptSender.Entry entry, Write write, @Nullable StreamReply reply, boolean hasOldNodes) {
+      AttemptSender.Entry entry, Write write, @Nullable StreamReply reply) {
     // Closing remembers an unknown outcome, and lets the stream's next attempts be sent.
     Optional<Ticket> usedTicket = entry.close(reply, write.events());
     boolean isUnanswered = reply == null || reply instanceof StreamReply.Unknown;
     if (isUnanswered || reply instanceof StreamReply.Prepared) {
       usedTicket.ifPresent(write.onUncertain());
-    }
-    if (isUnanswered && hasOldNodes) {
-      write.call().addEarlierRelease(); // Such a node may store it without a ticket.
     }
   }
 

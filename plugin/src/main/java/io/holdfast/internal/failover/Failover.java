@@ -44,7 +44,6 @@ public final class Failover {
   /** The shards whose requests bypass Cluster Sharding. */
   private volatile Map<String, Route> routes = Map.of();
 
-  private volatile boolean hasStrangers;
   private volatile ActorRef failoverActor;
   private volatile ActorRef standIns;
 
@@ -117,15 +116,6 @@ public final class Failover {
   /** Takes the requests whose routes name a node. */
   public org.apache.pekko.actor.typed.ActorRef<Diverted> diversion() {
     return Adapter.toTyped(standIns);
-  }
-
-  /** Whether a member takes no part in failover, perhaps because it runs an earlier release. */
-  public boolean hasStrangers() {
-    return hasStrangers;
-  }
-
-  void setStrangers(boolean any) {
-    hasStrangers = any;
   }
 
   boolean isDiverting() {

@@ -131,8 +131,6 @@ final class FailoverActor extends AbstractActorWithTimers {
     if (ticks++ % TICKS_PER_SECOND == 0) {
       findPeers();
     }
-    // Senders must know of members that are no peers, because these may run an earlier release.
-    failover.setStrangers(membership.members().size() > peers.ids().size());
     if (peers.ids().size() > 1) {
       peers.unready().forEach(this::askForReport); // The question makes them connect to Cassandra.
     }

@@ -129,7 +129,7 @@ public final class Handoffs {
   /**
    * Has the coordinator's node empty this node's region, {@linkplain ReadyAllocation#nextStep step}
    * by step. The request for a step is just the region's reference. Ends early if a step gets no
-   * answer, as from an earlier release. The region then gives up the rest at once.
+   * answer. The region then gives up the rest at once.
    */
   private CompletionStage<Done> giveShardsAway() {
     List<Member> hosts = hosts();

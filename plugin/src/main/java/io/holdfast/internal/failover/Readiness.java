@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.failover;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.async.Stages;
-import io.holdfast.internal.failover.FailoverMessage.Ask;
-import io.holdfast.internal.failover.FailoverMessage.Report;
 import io.holdfast.internal.pekko.MessageCases;
 import io.holdfast.internal.pekko.PortableCalls;
-import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -37,10 +33,6 @@ import org.apache.pekko.pattern.Patterns;
  * Tells {@link ReadyAllocation} whether a node can use the keyspace, so that no shard goes to one
  * that cannot. Each node runs an actor that answers this, with or without failover. A stopping node
  * sends its region to the same actor, so that the allocation moves its shards away. Thread-safe.
- *
- * <p>A node of an earlier build lacks that actor, and cannot use a schema version above 8. Up to
- * that version, its failover actor is asked. A node with neither actor may be too old for version
- * 8, and so is unknown there. Below that version, it counts as ready.
  */
 public final class Readiness {
   /** From the best host to the worst. */
@@ -51,40 +43,26 @@ public final class Readiness {
     UNREADY
   }
 
-  /** The schema version of the builds that have a failover, but not the actor of this class. */
-  private static final int FAILOVER_VERSION = 8;
-
   private static final String QUESTION = "ready";
 
   private final ExtendedActorSystem system;
   private final String name;
-  private final String formerFailover;
   private final Duration timeout;
-  private final Supplier<CompletionStage<Integer>> schemaVersion;
 
-  private Readiness(
-      ExtendedActorSystem system,
-      FailoverSettings settings,
-      Supplier<CompletionStage<Integer>> schemaVersion) {
+  private Readiness(ExtendedActorSystem system, FailoverSettings settings) {
     this.system = system;
     this.name = settings.readinessName();
-    this.formerFailover = "holdfast-failover-" + URLEncoder.encode(settings.entityType(), UTF_8);
     this.timeout = settings.clusterTimeout();
-    this.schemaVersion = schemaVersion;
   }
 
   /**
    * Starts to answer, and returns the allocation for the shard region, which must not exist yet.
    *
    * @param connect completes if this node may host streams now
-   * @param schemaVersion reads the keyspace's present version
    */
   public static ShardAllocationStrategy start(
-      ActorSystem system,
-      FailoverSettings settings,
-      Supplier<CompletionStage<?>> connect,
-      Supplier<CompletionStage<Integer>> schemaVersion) {
-    Readiness readiness = new Readiness((ExtendedActorSystem) system, settings, schemaVersion);
+      ActorSystem system, FailoverSettings settings, Supplier<CompletionStage<?>> connect) {
+    Readiness readiness = new Readiness((ExtendedActorSystem) system, settings);
     ClusterShardingSettings sharding = ClusterShardingSettings.create(system);
     Map<String, String> probeIds = settings.probeIds();
     // A message to a probe id, which is no stream's, makes the region look up the shard's home.
@@ -120,35 +98,16 @@ public final class Readiness {
 
   /** Waits for a node that is still connecting. Never fails. */
   private CompletionStage<State> stateOf(ActorRef region) {
-    return find(region, name)
+    return find(region)
         .thenCompose(found ->
-            found.isPresent()
-                ? ask(found.get(), QUESTION).thenApply(answer -> state((Boolean) answer))
-                : schemaVersion.get().thenCompose(version -> ofEarlierBuild(region, version)))
+            found.isPresent() ? ask(found.get(), QUESTION) : completedFuture(false))
+        .thenApply(isReady -> (Boolean) isReady ? State.READY : State.UNREADY)
         .exceptionally(failure -> State.UNKNOWN);
   }
 
-  private CompletionStage<State> ofEarlierBuild(ActorRef region, int version) {
-    if (version > FAILOVER_VERSION) {
-      return completedFuture(State.UNREADY);
-    }
-    // Without the id of a member, the asker is not taken for a peer.
-    Ask anonymous = new Ask("");
-    return find(region, formerFailover)
-        .thenCompose(found ->
-            found.isPresent()
-                ? ask(found.get(), anonymous)
-                    .thenApply(answer -> state(((Report) answer).isReady()))
-                : completedFuture(version < FAILOVER_VERSION ? State.READY : State.UNKNOWN));
-  }
-
-  private static State state(boolean isReady) {
-    return isReady ? State.READY : State.UNREADY;
-  }
-
-  private CompletionStage<Optional<ActorRef>> find(ActorRef region, String actor) {
-    ActorSelection path = system.actorSelection(region.path().root().child("system").child(actor));
-    return Stages.on(system.dispatcher(), Patterns.ask(path, new Identify(actor), timeout))
+  private CompletionStage<Optional<ActorRef>> find(ActorRef region) {
+    ActorSelection path = system.actorSelection(region.path().root().child("system").child(name));
+    return Stages.on(system.dispatcher(), Patterns.ask(path, new Identify(name), timeout))
         .thenApply(identity -> ((ActorIdentity) identity).getActorRef());
   }
 

@@ -112,7 +112,7 @@ record RoutingRule(Resolver resolver, String role) {
             .collect(toSet()));
   }
 
-  /** A host of an earlier release would take its streams back, and not recognize late attempts. */
+  /** Such a host knows no stand-ins, so it would take its streams back. */
   private boolean hasHostWithoutFailover(View view) {
     return view.members().stream().anyMatch(node -> isHost(node) && !isPeer(view, node));
   }

@@ -75,28 +75,9 @@ final class Bidding {
     String id = stream.persistenceId;
     StreamOwnership expected = StreamOwnership.afterBids(before, List.of(bid));
     return storage
-        .announce(id, bid) // Stores the bid, and tells whether nodes of older releases may run.
-        .thenCompose(olderReleasesMayRun -> readOutcome(id, expected, olderReleasesMayRun));
-  }
-
-  /** The bid has won if the row is as expected, which means that nothing else has changed it. */
-  private CompletionStage<Outcome> readOutcome(
-      String id, StreamOwnership expected, boolean olderReleasesMayRun) {
-    return storage
-        .readOwnership(id)
-        .thenCompose(row ->
-            row.equals(Optional.of(expected))
-                ? win(id, expected, olderReleasesMayRun).thenApply(won -> new Outcome(won, row))
-                : completedFuture(new Outcome(Optional.empty(), row)));
-  }
-
-  /** Older releases ignore bids. If they may run, a conditional write must store the winner. */
-  private CompletionStage<Optional<Tenure>> win(
-      String id, StreamOwnership row, boolean olderReleasesMayRun) {
-    return olderReleasesMayRun
-        ? storage
-            .takeOwnership(id, row.takenBy(writer, row.epoch(), row.head()), row)
-            .thenApply(taken -> taken ? Optional.of(Tenure.byClaim(row.epoch())) : Optional.empty())
-        : completedFuture(Optional.of(Tenure.of(row)));
+        .announce(id, bid)
+        .thenCompose(stored -> storage.readOwnership(id))
+        // The bid has won if the row is as expected, which means that nothing else has changed it.
+        .thenApply(row -> new Outcome(row.filter(expected::equals).map(Tenure::of), row));
   }
 }

@@ -135,8 +135,7 @@ final class Claim {
     Moment began = clocks.now();
     stream.forget(); // Drops the cached state. A stream in doubt stays in doubt.
     boolean mayBid =
-        storage.hasBids() // The schema version allows bids for sealed streams.
-            && !stream.isInDoubt()
+        !stream.isInDoubt()
             && !previous.isContested()
             && !previous.names(writer); // neither as the owner nor as a bidder
     CompletionStage<Optional<ColdStreams.SealedEnd>> sealedEnd =

@@ -51,17 +51,11 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
    */
   CompletionStage<Void> admit(UUID writer);
 
-  /** Whether the schema version guarantees that all nodes understand bids for sealed streams. */
-  boolean hasBids();
-
   /**
    * Adds a bid to the stream's row, without a condition. All reads that begin after the end of this
    * write return the bid, until the stream is claimed, or has a bid that follows a later seal.
-   *
-   * @return whether nodes of older releases may run, which ignore bids. A bid is then not enough:
-   *     the stream must be claimed before it has events
    */
-  CompletionStage<Boolean> announce(String persistenceId, Bid bid);
+  CompletionStage<Void> announce(String persistenceId, Bid bid);
 
   /**
    * Flags the stream's row as contested, without a condition, so that no bid wins. The flag counts

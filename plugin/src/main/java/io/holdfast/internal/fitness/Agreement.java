@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * Compares this node's store with that of the other members. With an event store, the node must be
  * admitted by the {@link AgreementRule} before it serves a stream or sends to one. That happens
  * once, so an append pays nothing for it. A refused node is {@linkplain Fitness#shutOut shut out}.
- * Otherwise it would take the cluster over when the others restart. Members of releases before
- * 37a8bd50 tell no values, and count as agreeing.
+ * Otherwise it would take the cluster over when the others restart. A member that has not started
+ * the store tells no values, and counts as agreeing.
  *
  * <p>Journals of different stores may share a cluster on purpose, so they only report it.
  * Thread-safe.

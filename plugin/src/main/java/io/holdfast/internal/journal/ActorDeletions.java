@@ -7,7 +7,6 @@ import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.KeptDeletions;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.Writer;
@@ -56,17 +55,7 @@ public record ActorDeletions(
     }
     KeptDeletions kept = KeptDeletions.in(stream.properties()); // at most one in each time step
     String properties = kept.with(to, clocks.wall().millis(), settings.step());
-    return StorageException.withoutEffect(
-            storage.with(tables -> tables.allows(SchemaVersion::keepsDeletions)))
-        .thenApply(allowed -> {
-          if (!allowed) {
-            throw new StorageException(
-                "nothing is deleted: %s needs schema version 9 in keyspace '%s', because earlier builds would replay the kept events. Run 'holdfast schema migrate' when all nodes run this build, or turn the setting off"
-                    .formatted(settings.path(), storage.keyspace()),
-                StorageException.Effect.NONE);
-          }
-          return new Writer.Change(PURGE_NOTHING, Optional.of(properties));
-        });
+    return completedFuture(new Writer.Change(PURGE_NOTHING, Optional.of(properties)));
   }
 
   /**

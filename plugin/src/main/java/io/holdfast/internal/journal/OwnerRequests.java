@@ -76,8 +76,7 @@ public final class OwnerRequests {
     String persistenceId = request.persistenceId();
     return switch (request) {
       case OwnerRequest.Append append -> append(append);
-      case OwnerRequest.TakePart part -> // Fails on an old schema version.
-          storage.allowTransactions().thenCompose(allowed -> takePart(part));
+      case OwnerRequest.TakePart part -> takePart(part);
       case OwnerRequest.Confirm _ -> // Fails if the stream was taken over.
           current
               .use(writer -> writer.confirm(persistenceId))

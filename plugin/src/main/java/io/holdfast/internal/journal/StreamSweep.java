@@ -10,7 +10,6 @@ import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.StoredStream;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.fence.Adoption;
@@ -149,8 +148,7 @@ public final class StreamSweep {
     }
     sweeping = true;
     storage
-        .with(tables -> tables.allows(SchemaVersion::closesLogs))
-        .thenCompose(mayCloseLogs -> sweepAndClose(due, mayCloseLogs))
+        .with(connected -> sweepAndClose(due))
         .thenCompose(done -> recordLastSweeps(due))
         .whenComplete((done, failure) -> end(due, attempt, failure));
   }
@@ -183,14 +181,14 @@ public final class StreamSweep {
     }
   }
 
-  private CompletionStage<Void> sweepAndClose(Set<Suspicion> due, boolean mayCloseLogs) {
+  private CompletionStage<Void> sweepAndClose(Set<Suspicion> due) {
     List<RegisteredWriter> toClose = new ArrayList<>();
     Set<Suspicion> toSweep = new HashSet<>();
     for (Suspicion suspicion : due) {
       // Only a writer whose build would notice a closing allows one.
       var closable =
           writers.entryOf(suspicion).filter(entry -> entry.closing() == Closing.POSSIBLE);
-      if (mayCloseLogs && suspicion.isSilent() && closable.isPresent()) { // stage 2 or 3
+      if (suspicion.isSilent() && closable.isPresent()) { // stage 2 or 3
         toClose.add(closable.get());
         toSweep.add(new Suspicion(suspicion.writer(), suspicion.heartbeat(), CLOSING_STAGE));
       } else {

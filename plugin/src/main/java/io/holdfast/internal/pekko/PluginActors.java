@@ -69,15 +69,4 @@ public final class PluginActors {
   public static String pathOfShard(String guardian, String entityType, String shard) {
     return guardian + "/" + URLEncoder.encode(entityType, UTF_8) + "/" + shard;
   }
-
-  /** The entity type under which Sharding runs a Sharded Daemon Process. */
-  public static String entityTypeOfDaemons(String process) {
-    return "sharded-daemon-process-" + process;
-  }
-
-  /** The path of an instance of a Sharded Daemon Process, below {@code /system}. */
-  public static String pathOfDaemon(String process, int instance) {
-    return "sharding/%s/%s/%s"
-        .formatted(URLEncoder.encode(entityTypeOfDaemons(process), UTF_8), instance, instance);
-  }
 }

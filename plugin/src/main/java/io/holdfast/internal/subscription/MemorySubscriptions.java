@@ -314,11 +314,6 @@ public final class MemorySubscriptions implements SubscriptionStore {
   }
 
   @Override
-  public CompletionStage<Boolean> hasPulses() {
-    return completedFuture(true);
-  }
-
-  @Override
   public synchronized CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept) {
     lastBeats.put(pulse, at);
     return completedFuture(null);

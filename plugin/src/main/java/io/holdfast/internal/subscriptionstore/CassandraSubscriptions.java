@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.subscriptions.InstanceRow;
 import io.holdfast.internal.cassandra.subscriptions.ParkedEventsTable;
 import io.holdfast.internal.cassandra.subscriptions.ParkedEventsTable.ParkedRow;
@@ -38,15 +37,13 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable subscriptions in a store's keyspace. {@link WayBack} keeps their rows readable for
- * earlier releases: it refuses a write, or gives a portable offset that they can parse. A
- * subscription is in service unless it is being deleted or renamed. Thread-safe.
+ * The durable subscriptions in a store's keyspace. A subscription is in service unless it is being
+ * deleted or renamed. Thread-safe.
  */
 public final class CassandraSubscriptions implements SubscriptionStore {
   private final CassandraStorage storage;
   private final GivenUpShards shards;
   private final Feed feed;
-  private final WayBack wayBack;
   private final Bookmarks bookmarks;
 
   /** Opens the store whose sections have this path in the system's configuration. */
@@ -54,7 +51,6 @@ public final class CassandraSubscriptions implements SubscriptionStore {
     this.storage = CassandraStorage.of(system, store);
     this.shards = GivenUpShards.of(system);
     this.feed = Feed.get(system, store);
-    this.wayBack = new WayBack(storage);
     this.bookmarks = new Bookmarks(storage, feed);
   }
 
@@ -117,7 +113,6 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   private CompletionStage<SubscriptionRow> registerNew(
       String name, int instances, FeedOffset from) {
     return feed.find(from) // Resolves an offset such as "now" to positions in the logs.
-        .thenCompose(wayBack::allowBeginning)
         .thenCompose(
             begin -> definitions(table -> table.register(name, instances, begin.toString())));
   }
@@ -167,7 +162,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Boolean> replaceInstance(
       String name, int instance, @Nullable UUID owner, Progress progress) {
-    return write(name, instance, owner, SubscriptionStore.newOwner(), progress, progress.offset());
+    return write(name, instance, owner, SubscriptionStore.newOwner(), progress);
   }
 
   @Override
@@ -201,7 +196,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
       String name, int number, @Nullable UUID before, RequestRow next) {
     Progress row =
         new Progress(next.token(), FeedOffset.beginning(), next.text(), 0, null, Instant.now());
-    return write(name, number, before, next.token(), row, row.offset());
+    return write(name, number, before, next.token(), row);
   }
 
   @Override
@@ -218,7 +213,6 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Void> reset(String name, FeedOffset to) {
     return feed.find(to)
-        .thenCompose(wayBack::allowBeginning)
         .thenCompose(begin -> definitions(table -> table.reset(name, begin.toString())))
         .thenCompose(done -> done ? completedFuture(null) : explainOrRetryReset(name, to));
   }
@@ -238,11 +232,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
 
   @Override
   public CompletionStage<Boolean> setNextInstances(String name, Subscription before, int next) {
-    boolean withdraws = next == 0;
-    CompletionStage<Void> allowed = withdraws ? completedFuture(null) : wayBack.allowRescaling();
-    Function<SubscriptionsTable, CompletionStage<Boolean>> update =
-        table -> table.setNextInstances(name, before.generation(), before.nextInstances(), next);
-    return allowed.thenCompose(done -> definitions(update));
+    return definitions(
+        table -> table.setNextInstances(name, before.generation(), before.nextInstances(), next));
   }
 
   @Override
@@ -292,11 +283,6 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   }
 
   @Override
-  public CompletionStage<Boolean> hasPulses() {
-    return storage.with(tables -> tables.allows(SchemaVersion::hasPulses));
-  }
-
-  @Override
   public CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept) {
     return instances(table -> table.beat(pulse, at, kept));
   }
@@ -316,37 +302,15 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Boolean> checkpoint(
       String name, int instance, UUID owner, Progress progress) {
-    return wayBack
-        .ofProgress(
-            progress.offset(),
-            /* isFinal= */ progress.state().equals(Progress.HANDED_OVER),
-            () -> storedOffset(name, instance, progress.generation()))
-        .thenCompose(portable -> write(name, instance, owner, owner, progress, portable));
-  }
-
-  /** A checkpoint keeps this offset if its new one has no portable form. */
-  private CompletionStage<FeedOffset> storedOffset(String name, int instance, UUID generation) {
-    return progress(name, instance)
-        .thenCombine(
-            read(name),
-            (found, definition) ->
-                found
-                    .filter(stored -> stored.generation().equals(generation))
-                    .map(Progress::offset)
-                    .orElse(definition.beginning()));
+    return write(name, instance, owner, owner, progress);
   }
 
   private CompletionStage<Boolean> write(
-      String name,
-      int instance,
-      @Nullable UUID expectedOwner,
-      UUID nextOwner,
-      Progress progress,
-      FeedOffset offset) {
+      String name, int instance, @Nullable UUID expectedOwner, UUID nextOwner, Progress progress) {
     InstanceRow.Progress row =
         new InstanceRow.Progress(
             progress.generation(),
-            offset.toString(),
+            progress.offset().toString(),
             progress.state(),
             progress.attempts(),
             progress.error(),
@@ -355,13 +319,9 @@ public final class CassandraSubscriptions implements SubscriptionStore {
     return instances(table -> table.checkpoint(name, instance, expectedOwner, nextOwner, row));
   }
 
-  /** Stores two offsets: a portable one, and that of {@link #row}, which may name a part. */
   @Override
   public CompletionStage<Void> park(String name, ParkedEvent event) {
-    return wayBack
-        .ofParked(event.offset())
-        .thenApply(FeedOffset::toString)
-        .thenCompose(portable -> parkedRows(table -> table.insert(name, row(event), portable)));
+    return parkedRows(table -> table.insert(name, row(event)));
   }
 
   @Override
@@ -432,7 +392,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
         event.streamId(),
         event.version(),
         event.generation(),
-        // Earlier releases cannot parse an offset's list of awaited, undecided log entries.
+        // The offset only has to find its event again, so it awaits no undecided log entries.
         FeedPosition.of(event.offset()).withoutAwaited().toString(),
         event.attempts(),
         event.error(),

@@ -101,10 +101,9 @@ public final class LogRetention {
     lastRunEnded = clocks.now();
   }
 
-  /** Does nothing until the schema version allows deletions from logs. */
   private void run(Duration maxAge) {
     storage
-        .with(tables -> tables.version().deletesLogs() ? trimAll(maxAge) : completedFuture(null))
+        .with(connected -> trimAll(maxAge))
         .whenComplete((deleted, failure) -> {
           if (failure != null) {
             LOG.info(

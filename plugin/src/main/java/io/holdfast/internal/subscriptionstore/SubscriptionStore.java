@@ -304,9 +304,6 @@ public interface SubscriptionStore {
   /** The progress of an instance; empty if it has no checkpoint. */
   CompletionStage<Optional<Progress>> progress(String name, int instance);
 
-  /** Whether every node that can run on the store reads the pulses of reports. */
-  CompletionStage<Boolean> hasPulses();
-
   /** Renews all reports that name a pulse. The beat must stay stored for the time {@code kept}. */
   CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept);
 

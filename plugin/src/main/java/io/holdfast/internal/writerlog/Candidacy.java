@@ -112,7 +112,7 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
     int size = Math.min(queue.size(), MAX_TOGETHER);
     Moment lastGrowth = size > seen.candidates() ? clocks.now() : seen.since();
     boolean isDue = clocks.remaining(delay(rank), lastGrowth).isZero();
-    boolean isCandidate = rank >= 0; // A keyspace of schema version 2 stores no candidates.
+    boolean isCandidate = rank >= 0;
     // A lone candidate waits only if it has met rivals, who may be about to join it.
     boolean staysAlone = size == 1 && (isDue || !progress.hasRivals());
     if (!isCandidate || staysAlone) {

@@ -38,9 +38,4 @@ public interface LogStorage extends WriterStorage, LogReads {
   default CompletionStage<Optional<AdoptionPlace>> readAdoption(LogEntry batch) {
     return completedFuture(Optional.empty());
   }
-
-  /** Whether all builds that may use the keyspace can parse an offset that lists entries. */
-  default boolean allowsEntriesInOffsets() {
-    return true;
-  }
 }

@@ -343,7 +343,7 @@ final class CopiesWorld {
         // FeedSimulationTest checks the pointers.
         case "insertPointers" -> completedFuture(null);
         // No writer ends here.
-        case "hasBids" -> false;
+        case "readSeal" -> completedFuture(Optional.empty());
         case "admit", "contest" -> completedFuture(null);
         case "admitStream" -> completedFuture(0L);
         case "insertCopies" -> copiesInFlight.add((List<BatchCopy>) a[0]);
@@ -431,7 +431,7 @@ final class CopiesWorld {
         case "readOwnership" -> Optional.ofNullable(owner);
         case "announce" -> {
           owner = owner == null ? StreamOwnership.createdBy(((Bid) a[1]).owner()) : owner;
-          yield false;
+          yield null;
         }
         case "epochAfter" ->
             Optional.ofNullable(events.get((long) a[1] + 1))

@@ -94,11 +94,6 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
     return completedFuture(null);
   }
 
-  @Override
-  public boolean hasBids() {
-    return true;
-  }
-
   private void interpret(String id) {
     streams.put(
         id,
@@ -110,10 +105,10 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   }
 
   @Override
-  public CompletionStage<Boolean> announce(String id, Bid bid) {
+  public CompletionStage<Void> announce(String id, Bid bid) {
     bids.computeIfAbsent(id, first -> new ArrayList<>()).add(bid);
     interpret(id);
-    return completedFuture(false);
+    return completedFuture(null);
   }
 
   @Override

@@ -38,7 +38,6 @@ final class Bounds {
   private int rejections;
   private boolean pages;
   private int successions;
-  private boolean earlierBuild;
   private boolean claimingWriter;
   private int parts;
   private int checks;
@@ -109,7 +108,6 @@ final class Bounds {
     copy.rejections = rejections;
     copy.pages = pages;
     copy.successions = successions;
-    copy.earlierBuild = earlierBuild;
     copy.claimingWriter = claimingWriter;
     copy.parts = parts;
     copy.checks = checks;
@@ -263,14 +261,7 @@ final class Bounds {
     return with(count + " successions", copy -> copy.successions = count);
   }
 
-  /**
-   * The first writer is of a build that knows no births; the others know that there may be such.
-   */
-  Bounds withEarlierBuild() {
-    return with("an earlier build", copy -> copy.earlierBuild = true);
-  }
-
-  /** The first writer claims a stream that it has created before it writes; the others do not. */
+  /** At the beginning, the stream is empty, and the first writer has claimed it. */
   Bounds withClaimingWriter() {
     return with("a claiming writer", copy -> copy.claimingWriter = true);
   }
@@ -502,9 +493,8 @@ final class Bounds {
     return amnesia;
   }
 
-  /** An earlier build knows no births. */
-  boolean earlyBirthsOf(int writer) {
-    return earlyBirths && !(earlierBuild && writer == 0);
+  boolean earlyBirths() {
+    return earlyBirths;
   }
 
   boolean stoppedClocks() {
@@ -521,10 +511,6 @@ final class Bounds {
 
   boolean claimingWriter() {
     return claimingWriter;
-  }
-
-  boolean earlierBuild() {
-    return earlierBuild;
   }
 
   int successions() {

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FencingSearchTest {
   static List<Bounds> bounds() {
     return List.of(
-        Bounds.of(2, 1, 3).withEarlierBuild(),
+        Bounds.of(2, 1, 3),
         Bounds.of(2, 1, 2).withClaimingWriter(),
         Bounds.of(2, 1, 2).withDeletions(1),
         Bounds.of(2, 1, 2).withDeletions(1).withOnlyKindsOfCuts().withClaimingWriter(),
@@ -589,7 +589,6 @@ class FencingSearchTest {
         Bounds.of(2, 1, 1).withFeed(1).withQuietWriter().withNewcomer().withLogDeletions(1),
         Bounds.of(2, 1, 1).withReplicas().withDeletions(1),
         Bounds.of(2, 2, 2),
-        Bounds.of(2, 2, 1).withEarlierBuild(),
         Bounds.of(2, 2, 1).withClaimingWriter(),
         Bounds.of(2, 2, 2).withReader(),
         Bounds.of(2, 1, 2).withScanner(),
@@ -638,7 +637,6 @@ class FencingSearchTest {
         Bounds.of(2, 2, 1).withEarlyBirths(),
         Bounds.of(2, 1, 1).withEarlyBirths().withFeed(1),
         Bounds.of(3, 1, 1).withEarlyBirths(),
-        Bounds.of(2, 1, 2).withEarlyBirths().withEarlierBuild(),
         Bounds.of(2, 1, 1).withEarlyBirths().withReader(),
         Bounds.of(2, 1, 1).withEarlyBirths().withReplicas(),
         Bounds.of(2, 1, 1).withEarlyBirths().withQuestions(1).withDeletions(1),

@@ -42,7 +42,6 @@ class ForgottenStreamTest {
         yield completedFuture(true);
       }
       case "readRevocations" -> completedFuture(inbox);
-      case "hasBids" -> true;
       case "admitStream" -> completedFuture(0L);
       case "contest", "revoke", "clearAfter", "reportStored" -> completedFuture(null);
       default -> throw new AssertionError(request);

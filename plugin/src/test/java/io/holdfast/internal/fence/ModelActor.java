@@ -173,7 +173,7 @@ final class ModelActor {
     }
     if (state == State.IDLE && activations > 0) {
       choices.add(choice("recovers", () -> recover(false)));
-      if (bounds.earlyBirthsOf(index) && !ending.isSealed() && knowsNothing()) {
+      if (bounds.earlyBirths() && !ending.isSealed() && knowsNothing()) {
         choices.add(choice("adds an early birth", () -> recover(true)));
       }
     }

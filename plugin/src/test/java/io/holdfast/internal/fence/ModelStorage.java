@@ -295,8 +295,6 @@ final class ModelStorage {
 
   private final ModelEvents events;
   private final int writers;
-  private final boolean earlierBuild;
-  private final boolean claimingWriter;
   private final boolean cleanUps;
   private final boolean hints;
   private final boolean pages;
@@ -359,8 +357,6 @@ final class ModelStorage {
   ModelStorage(Bounds bounds, Fault fault) {
     this.events = new ModelEvents(bounds.replicas(), bounds.partitionSize());
     this.writers = bounds.writers();
-    this.earlierBuild = bounds.earlierBuild();
-    this.claimingWriter = bounds.claimingWriter();
     this.hints = bounds.hints();
     this.pages = bounds.pages();
     this.logDeletions = bounds.logDeletions() > 0;
@@ -388,7 +384,7 @@ final class ModelStorage {
     return StreamOwnership.of(ownership, all, contested).orElse(null);
   }
 
-  private void claimRow(StreamOwnership claimed) {
+  void claimRow(StreamOwnership claimed) {
     ownership = claimed;
     shown = rowWith(List.of());
   }
@@ -1413,30 +1409,17 @@ final class ModelStorage {
         last = OWNER;
         row = now;
         beginning = false;
-        return completedFuture(now).thenApply(this::knownHere);
+        return completedFuture(now);
       }
       String after = claimFrom >= 0 && !beginning ? " after " + last.split(" ", 2)[0] : "";
       return read(OWNER + after, new Look())
           .thenApply(found -> {
             row = found;
-            return knownHere(found);
+            return found;
           });
     }
 
-    /** To an earlier build a row with births only is none. */
-    private Optional<StreamOwnership> knownHere(Optional<StreamOwnership> found) {
-      return found.filter(one -> one.isClaimed() || !isOfEarlierBuild());
-    }
-
-    /** Whether this writer is of a build that knows no births. */
-    private boolean isOfEarlierBuild() {
-      return earlierBuild && writer == 0;
-    }
-
     private boolean isLookPlanted() {
-      if (isOfEarlierBuild()) {
-        return last.startsWith("announce");
-      }
       return switch (fault) {
         case CLAIM_LOOKS_ONCE ->
             last.startsWith(OWNER) && row.filter(found -> !found.isClaimed()).isPresent();
@@ -1462,11 +1445,6 @@ final class ModelStorage {
       return completedFuture(null);
     }
 
-    @Override
-    public boolean hasBids() {
-      return sealing;
-    }
-
     /**
      * Where nobody seals, only births could see the mark, and they need none. So it takes no step,
      * and the second read of a claimed row is like a later first one.
@@ -1484,29 +1462,24 @@ final class ModelStorage {
     }
 
     @Override
-    public CompletionStage<Boolean> announce(String persistenceId, Bid birth) {
+    public CompletionStage<Void> announce(String persistenceId, Bid birth) {
       String label = "announce " + shortened(birth);
       if (fault == Fault.BID_TRUSTS_QUERY && beginning && !birth.isBirth()) {
         row = Optional.of(StreamOwnership.afterBids(row.orElseThrow(), List.of(birth)));
         label += " unchecked";
       }
       beginning = false;
-      if (isOfEarlierBuild()) {
-        last = label;
-        row = Optional.of(StreamOwnership.createdBy(birth.owner()));
-        return completedFuture(true);
-      } else if (fault == Fault.EVENTS_BEFORE_LOOK) {
+      if (fault == Fault.EVENTS_BEFORE_LOOK) {
         unannounced = birth;
         row = Optional.of(StreamOwnership.createdBy(birth.owner()));
-        return completedFuture(false);
+        return completedFuture(null);
       } else if (fault == Fault.OWN_BIRTHS_TAKEN_FOR_ONE) {
         row = Optional.of(StreamOwnership.createdBy(birth.owner()));
       } else if (fault == Fault.LOOK_BEFORE_BIRTH) {
         row = Optional.ofNullable(rowWith(List.of(birth)));
         label += " after a look at " + row;
       }
-      return write(label, new Announce(birth))
-          .thenApply(announced -> earlierBuild || (claimingWriter && writer == 0));
+      return done(write(label, new Announce(birth)));
     }
 
     void beginRecovery() {

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -65,6 +66,10 @@ final class World implements Model {
     this.bounds = bounds;
     this.fault = fault;
     this.storage = new ModelStorage(bounds, fault);
+    if (bounds.claimingWriter()) {
+      long epoch = new Epochs(() -> START).next(0);
+      storage.claimRow(new StreamOwnership(new UUID(0, 0), epoch, 0, 0, null));
+    }
     this.transactions = new ModelTransactions(this, fault);
     for (int i = 0; i < bounds.writers(); i++) {
       actors.add(new ModelActor(i, this, bounds, fault));

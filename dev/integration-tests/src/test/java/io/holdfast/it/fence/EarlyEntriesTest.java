@@ -5,12 +5,10 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.paging.FeedRow;
@@ -167,33 +165,6 @@ class EarlyEntriesTest {
   }
 
   @Test
-  void aMigrationNeedsNoRestart() {
-    writeTheFirstEvent(WriterLogs.NO_VOIDING);
-    writing.close();
-    try (CqlSession session =
-        CqlSession.builder()
-            .addContactPoint(durable.contactPoint())
-            .withLocalDatacenter(durable.datacenter())
-            .withConfigLoader(TestConfig.driver(""))
-            .build()) {
-      try {
-        setVersion(session, 8);
-        writing = start(gate, WriterLogs.NO_VOIDING);
-        assertThat(writing.replay(id).texts()).containsExactly("1");
-        assertThat(new CassandraStorage(writing.system()).logsEarly(1)).isFalse();
-      } finally {
-        setVersion(session, Schema.VERSION);
-      }
-    }
-    // The journal makes this request every 20 seconds.
-    get(new CassandraStorage(writing.system()).probe(null));
-    await().until(() -> new CassandraStorage(writing.system()).logsEarly(1));
-
-    writer = get(storage.readOwnership(id)).orElseThrow().owner();
-    sendUntilLogged();
-  }
-
-  @Test
   void aWriterMayDieBetweenItsLogRowAndItsEvent() {
     writeTheFirstEvent(WriterLogs.NO_VOIDING);
     sendUntilLogged();
@@ -229,12 +200,6 @@ class EarlyEntriesTest {
 
     gate.releaseAnswers();
     assertThat(slow.get().stored()).containsExactly(2L);
-  }
-
-  private static void setVersion(CqlSession session, int version) {
-    session.execute(
-        "UPDATE %s.settings SET value = '%s' WHERE name = 'schema-version' IF EXISTS"
-            .formatted(KEYSPACE, version));
   }
 
   /** Sends the second event, which is held back, and waits for its entry. */

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The limits of {@code feed.keep-deleted-events}: its time, the event store, and earlier builds.
+ * The limits of {@code feed.keep-deleted-events}: its time, and the event store.
  */
 @Tag("slow")
 @Tag("store")
@@ -149,32 +149,6 @@ class KeptDeletionsExpiryTest {
         get(store.deleteStream(id, ExpectedVersion.any()));
         assertThat(inFeed(node, id)).as(id).isEmpty();
       }
-    }
-  }
-
-  @Test
-  void deletesNothingWhileEarlierBuildsMayRun() {
-    String keyspace = KEYSPACES.empty();
-    String setVersion =
-        "UPDATE %s.settings SET value = ? WHERE name = 'schema-version' IF EXISTS"
-            .formatted(keyspace);
-    try (JournalSystem node = JournalSystem.start(CASSANDRA, keyspace, "")) {
-      run(node, "a", new Write("ab"));
-    }
-    CASSANDRA.session().execute(setVersion, "8");
-    try (JournalSystem node = JournalSystem.start(CASSANDRA, keyspace, "")) {
-      run(node, "cleaned", new Write("ab"));
-      get(new Cleanup(node.system()).deleteEventsTo("cleaned", 1));
-      assertThat(run(node, "cleaned")).isEqualTo("b at 2");
-      run(node, "/sharding/CartCoordinator", new Write("ab"), new Delete(1));
-      node.replay("a");
-      assertThat(node.deletionFailure("a", 1))
-          .hasMessageContainingAll("keep-deleted-events", "schema migrate");
-      assertThat(run(node, "a")).isEqualTo("ab at 2");
-
-      CASSANDRA.session().execute(setVersion, "10");
-      node.deleteTo("a", 1);
-      assertThat(run(node, "a")).isEqualTo("b at 2");
     }
   }
 

@@ -56,33 +56,6 @@ class SchemaCheckTest {
     }
   }
 
-  /** Or nodes of an earlier version could not start again, although the upgrade did not happen. */
-  @Test
-  void leavesTheVersionAsItIsWhereItRefuses() {
-    String latest = version();
-    setVersion("2");
-    CASSANDRA
-        .session()
-        .execute("ALTER TABLE %s.events WITH gc_grace_seconds = 3600".formatted(keyspace));
-    Throwable refusal = refusal();
-    assertThat(refusal).hasMessageContaining("gc_grace_seconds = 3600");
-    assertThat(version()).isEqualTo("2");
-    mend(refusal);
-    setVersion(latest);
-  }
-
-  private String version() {
-    String select =
-        "SELECT value FROM %s.settings WHERE name = 'schema-version'".formatted(keyspace);
-    return String.valueOf(CASSANDRA.session().execute(select).one().getString(0));
-  }
-
-  private void setVersion(String version) {
-    String update =
-        "UPDATE %s.settings SET value = ? WHERE name = 'schema-version'".formatted(keyspace);
-    CASSANDRA.session().execute(update, version);
-  }
-
   @Test
   void refusesEveryTableThatIsNotAsItIsMade() {
     List<String> tables =

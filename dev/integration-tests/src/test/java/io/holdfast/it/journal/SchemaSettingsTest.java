@@ -9,11 +9,9 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.shaded.guava.common.collect.ImmutableMap;
 import com.typesafe.config.Config;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.journal.OwnerAnswer;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Stages;
-import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.journal.JournalException;
 import io.holdfast.test.Patience;
@@ -24,13 +22,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.javadsl.DurableStateStoreQuery;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
-import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -152,106 +151,37 @@ class SchemaSettingsTest {
     assertThat(storedVersion()).isEqualTo("10");
   }
 
-  /**
-   * Nodes of an earlier build may run on tables of version 3. They know no births, and create a
-   * stream by a conditional statement alone.
-   */
   @Test
-  void claimsNewStreamsUntilSomebodySaysThatAllNodesKnowBirths() {
-    try (JournalSystem journal = start("")) {
-      journal.replay("nobody");
-    }
-    setVersion("3");
-    CASSANDRA.session().execute("ALTER TABLE %s.streams DROP births".formatted(keyspace));
-    try (JournalSystem journal = start("holdfast.cassandra.schema.create = off")) {
-      assertThat(journal.recoveryFailure("a"))
-          .hasMessageContaining(
-              "ALTER TABLE %s.streams ADD IF NOT EXISTS births".formatted(keyspace));
-    }
-    try (JournalSystem journal = start("")) {
-      journal.store("claimed", 1, "1");
-      journal.store("claimed", 2, "2");
-      assertThat(StoredOwner.of(CASSANDRA.session(), keyspace, "claimed").claimed()).isTrue();
-      assertThat(createAsEarlierBuild("claimed")).isFalse();
-
-      assertThat(createAsEarlierBuild("theirs")).isTrue();
-      assertThat(journal.replay("theirs").events()).isEmpty();
-      journal.store("theirs", 1, "1");
-    }
-    assertThat(storedVersion()).isEqualTo("3");
-
-    setVersion("4");
-    try (JournalSystem journal = start("")) {
-      assertThat(journal.replay("claimed").texts()).containsExactly("1", "2");
-      journal.store("born", 1, "1");
-      assertThat(StoredOwner.of(CASSANDRA.session(), keyspace, "born").claimed()).isFalse();
-      assertThat(journal.takePart("born", 1, UUID.randomUUID()).answer())
-          .isInstanceOfSatisfying(
-              OwnerAnswer.Failed.class,
-              refused ->
-                  assertThat(refused.cause())
-                      .hasMessageContainingAll(keyspace, "no append can go to several streams"));
-      DurableStateStoreQuery<?> states =
-          DurableStateStoreRegistry.get(journal.system())
-              .getDurableStateStoreFor(
-                  DurableStateStoreQuery.class, "holdfast.durable-state-store");
-      assertThat(
-              Stages.failure(
-                  states
-                      .currentChanges("red", Offset.noOffset())
-                      .runWith(Sink.seq(), journal.system()),
-                  JournalException.class))
-          .hasMessageContainingAll(keyspace, "changes of durable states cannot be queried");
-    }
-  }
-
-  private boolean createAsEarlierBuild(String persistenceId) {
-    return CASSANDRA
-        .session()
-        .execute(
-            "INSERT INTO %s.streams (persistence_id, owner, epoch, head, deleted_to) VALUES (?, now(), 1, 0, 0) IF NOT EXISTS"
-                .formatted(keyspace),
-            persistenceId)
-        .wasApplied();
-  }
-
-  @Test
-  void bringsTheTablesOfVersionTwoToVersionThree() {
-    keyspace = KEYSPACES.empty();
-    try (JournalSystem journal = start("")) {
-      journal.replay("nobody");
-    }
-    setVersion("2");
-    try (JournalSystem journal = start("holdfast.cassandra.schema.create = off")) {
-      assertThat(journal.recoveryFailure("a"))
-          .hasMessageContaining("UPDATE %s.settings SET value = '3'".formatted(keyspace));
-    }
-    assertThat(storedVersion()).isEqualTo("2");
+  void refusesAnEarlierVersionBeforeItWritesAnything() {
     try (JournalSystem journal = start("")) {
       journal.store("a", 1, "1");
     }
-    assertThat(storedVersion()).isEqualTo("3");
-  }
-
-  @Test
-  void bringsTheTablesOfVersionOneToVersionThree() {
-    try (JournalSystem journal = start("")) {
-      journal.replay("nobody");
+    CASSANDRA.session().execute("DROP TABLE %s.nodes".formatted(keyspace));
+    for (String version : List.of("1", "9")) {
+      setVersion(version);
+      String[] refusal = {keyspace, "schema version " + version, "schema migrate --stopped"};
+      try (JournalSystem journal = start("")) {
+        assertThat(journal.recoveryFailure("a")).hasMessageContainingAll(refusal);
+        CurrentEventsByPersistenceIdQuery events =
+            PersistenceQuery.get(journal.system())
+                .getReadJournalFor(CurrentEventsByPersistenceIdQuery.class, "holdfast.query");
+        DurableStateStoreQuery<?> states =
+            DurableStateStoreRegistry.get(journal.system())
+                .getDurableStateStoreFor(
+                    DurableStateStoreQuery.class, "holdfast.durable-state-store");
+        for (Source<?, ?> query :
+            List.of(
+                events.currentEventsByPersistenceId("a", 0, 1),
+                states.currentChanges("red", Offset.noOffset()))) {
+          assertThat(
+                  Stages.failure(
+                      query.run(journal.system()), JournalException.class))
+              .hasMessageContainingAll(refusal);
+        }
+      }
+      assertThat(storedVersion()).isEqualTo(version);
+      assertThat(tables()).doesNotContain("nodes");
     }
-    CASSANDRA.session().execute("ALTER TABLE %s.events DROP header".formatted(keyspace));
-    setVersion("1");
-    try (JournalSystem journal = start("holdfast.cassandra.schema.create = off")) {
-      assertThat(journal.recoveryFailure("a"))
-          .hasMessageContainingAll(
-              "ALTER TABLE %s.events ADD IF NOT EXISTS header blob".formatted(keyspace),
-              "UPDATE %s.settings SET value = '3'".formatted(keyspace));
-    }
-    assertThat(storedVersion()).isEqualTo("1");
-    try (JournalSystem journal = start("")) {
-      journal.store("a", 1, "1");
-      assertThat(journal.replay("a").texts()).containsExactly("1");
-    }
-    assertThat(storedVersion()).isEqualTo("3");
   }
 
   private void setVersion(String version) {

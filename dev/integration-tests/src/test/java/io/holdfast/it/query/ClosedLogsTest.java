@@ -20,7 +20,6 @@ import io.holdfast.internal.writerlog.Closing;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
-import io.holdfast.internal.writerlog.SuspectedWriters.Suspicion;
 import io.holdfast.internal.writerlog.WriterList;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
@@ -186,25 +185,5 @@ class ClosedLogsTest {
 
     assertThat(get(storage.readRevocations(entry(1).id()))).isEmpty();
     assertThat(entry(1).end()).isEmpty();
-  }
-
-  @Test
-  void noLogIsClosedWhileEarlierBuildsMayRun() {
-    UUID writer = CassandraStorage.newWriterId();
-    get(new WriterList(storage).register(writer, Instant.now()));
-    CASSANDRA
-        .session()
-        .execute(
-            "UPDATE %s.settings SET value = '8' WHERE name = 'schema-version' IF EXISTS"
-                .formatted(keyspace));
-    Suspicion suspicion = new Suspicion(writer, entry(1).lastHeartbeat(), 2);
-    try (JournalSystem mixed = JournalSystem.start(CASSANDRA, keyspace, "")) {
-      Sweeper.sweepUntil(
-          new CassandraStorage(mixed.system()),
-          Duration.ofHours(1),
-          () -> get(storage.with(tables -> tables.commitLog().isSwept(suspicion, 0))));
-    }
-
-    assertThat(get(storage.readRevocations(writer))).isEmpty();
   }
 }

@@ -321,44 +321,26 @@ class EventCopiesTest {
   }
 
   @Test
-  @Tag("slow")
-  void aNodeThatStartedOnVersionSevenMakesNoCopiesAndRemovesThoseOfOthers() {
-    String version = "UPDATE %s.settings SET value = ? WHERE name = 'schema-version' IF EXISTS";
-    execute(version, "7");
-    try (JournalSystem earlier = JournalSystem.start(CASSANDRA, keyspace, SETTINGS)) {
-      earlier.store("seven-1", 1, "one");
-      execute(version, "10");
-      node.replay("seven-1");
-      node.store("seven-1", 2, "two");
-      awaitCopies("seven-1", 1);
-      assertThat(readAlike("seven", 1)).hasSize(2);
-      earlier.replay("seven-1");
-      earlier.deleteTo("seven-1", 2);
-      assertThat(rowsWith("seven-1", "event_copies")).isEmpty();
-    }
-  }
-
-  @Test
-  @Tag("slow")
   void copiesWithAndWithoutLanesAreReadAndRemovedTogether() {
-    String version = "UPDATE %s.settings SET value = ? WHERE name = 'schema-version' IF EXISTS";
-    execute(version, "8");
-    try (JournalSystem earlier = JournalSystem.start(CASSANDRA, keyspace, SETTINGS)) {
-      earlier.store("eight-1", 1, "one");
-      assertThat(copies(awaitCopies("eight-1", 1).get(0))).isEmpty();
-      execute(version, "10");
-      node.replay("eight-1");
-      node.store("eight-1", 2, "two");
-      awaitCopies("eight-1", 2);
-      assertThat(readAlike("eight", 2)).hasSize(2);
+    node.store("eight-1", 1, "one");
+    // As schema version 8 has stored it.
+    Row place = awaitCopies("eight-1", 1).getFirst();
+    long key = ((long) "eight-1".hashCode() << Integer.SIZE) + 1;
+    execute(
+        "UPDATE %s.event_copies USING TIMESTAMP 1 SET copies = copies + ?, lane_copies = lane_copies - ? WHERE writer_id = ? AND bucket = ? AND position = ?",
+        Map.of(key, copies(place).values().iterator().next()),
+        copies(place).keySet(),
+        place.getUuid("writer_id"),
+        place.getLong("bucket"),
+        place.getLong("position"));
+    assertThat(copies(awaitCopies("eight-1", 1).getFirst())).isEmpty();
+    node.store("eight-1", 2, "two");
+    awaitCopies("eight-1", 2);
+    assertThat(readAlike("eight", 2)).hasSize(2);
 
-      earlier.replay("eight-1");
-      earlier.deleteTo("eight-1", 2);
+    node.deleteTo("eight-1", 2);
 
-      assertThat(rowsWith("eight-1", "event_copies")).isEmpty();
-    }
-    // The last test expects no copies of other writers.
-    get(new CassandraStorage(node.system()).with(tables -> tables.copies().truncate()));
+    assertThat(rowsWith("eight-1", "event_copies")).isEmpty();
   }
 
   @Test

@@ -8,7 +8,6 @@ import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.internal.cassandra.events.EventRow;
-import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.fence.Batch;
@@ -74,11 +73,6 @@ final class StreamCopy {
    */
   Outcome run(String id) {
     SettledStream original = source.settled(id);
-    if (needsNewerSchema(original)) {
-      return new Outcome(
-          0,
-          "it keeps deleted events: raise the target's schema version with 'holdfast schema migrate'");
-    }
     SettledStream earlierCopy = target.node().settled(id);
     EventDigest originalDigest = new EventDigest(); // Steps 1 and 2 fill it, and step 3 uses it.
     if (!isBeginningOf(id, original, earlierCopy, originalDigest)) {
@@ -94,14 +88,6 @@ final class StreamCopy {
       }
     }
     return new Outcome(written, original.complete() ? "" : IN_DOUBT);
-  }
-
-  /** Whether the original keeps deleted events for the feed, and the target cannot do that. */
-  private boolean needsNewerSchema(SettledStream original) {
-    // With feed.keep-deleted-events, only the properties record a deletion, and the rows stay.
-    long hiddenTo = KeptDeletions.deletedTo(/* purgedTo= */ 0, original.properties());
-    return hiddenTo > original.deletedTo()
-        && !Answers.get(target.storage().connect()).version().keepsDeletions();
   }
 
   /**
@@ -214,7 +200,6 @@ final class StreamCopy {
     if (transaction == null) {
       return;
     }
-    Answers.get(target.storage().allowTransactions());
     if (target.change(() -> target.storage().decide(transaction, Decision.COMMIT))
         != Decision.COMMIT) {
       throw new StorageException(

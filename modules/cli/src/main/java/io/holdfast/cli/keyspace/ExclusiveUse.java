@@ -11,9 +11,9 @@ import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.log.WritersTable;
 import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.cassandra.schema.NodesTable;
+import io.holdfast.internal.cassandra.schema.NodesTable.NodeRow;
 import io.holdfast.internal.cassandra.schema.RestoreCheck;
 import io.holdfast.internal.cassandra.schema.Schema;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  * is called a Cassandra node.
  */
 public final class ExclusiveUse {
+  /** The first schema version whose builds know the lock. */
+  private static final int LOCK_VERSION = 10;
+
   private final LockRequests requests;
   private final StoreLock lock;
 
@@ -78,7 +81,7 @@ public final class ExclusiveUse {
   /** Whether the keyspace is of a schema version that has no lock. */
   private static boolean mayLackLockTable(LockRequests requests, Set<String> tablesAndColumns) {
     if (tablesAndColumns.contains(SettingsTable.DEFINITION.name())) {
-      return !SchemaVersion.of(requests.readSettings()).hasLock();
+      return Schema.versionOf(requests.readSettings()) < LOCK_VERSION;
     }
     // The version cannot be read. Accept that if an interrupted prepare-restore has left its plan:
     // that command had passed this check before it dropped the settings.
@@ -124,45 +127,49 @@ public final class ExclusiveUse {
    * @return whether there was anything to withdraw
    */
   public static boolean withdraw(Config config, String store) {
-    return withOwnSession(config, store, ExclusiveUse::withdrawLeftovers);
+    return atAnyVersion(config, store, ExclusiveUse::withdrawLeftovers);
   }
 
-  private boolean withdrawLeftovers(SchemaVersion version) {
+  private boolean withdrawLeftovers() {
     if (!hasLockTable()) {
       throw new IllegalArgumentException(
           ("keyspace '%s' has no table store_lock, so no command can have locked it. Check"
                   + " --keyspace, and that `nodetool describecluster` shows one schema version")
               .formatted(lock.keyspace()));
     }
-    return lock.withdraw(version.number());
+    return lock.withdraw(schemaVersion());
   }
 
-  /** Connects, and returns the {@link #recordedNodes()}. It needs only a quorum, and no table. */
-  public static List<String> findRecordedNodes(Config config, String store) {
-    return withOwnSession(config, store, (use, version) -> use.recordedNodes());
-  }
-
-  /** Runs a task at the stored consistency. It gets version 0 if no settings are found. */
-  private static <T> T withOwnSession(
-      Config config, String store, BiFunction<ExclusiveUse, SchemaVersion, T> task) {
+  /**
+   * Connects, and runs a task at the stored consistency. Unlike a reader, this needs no table, and
+   * no particular schema version.
+   */
+  public static <T> T atAnyVersion(Config config, String store, Function<ExclusiveUse, T> task) {
     CassandraSettings given = CassandraSettings.of(config, store);
     CqlSession session = KeyspaceSession.connect(config, given);
     try {
       // Explains an unknown data centre, in which no request would find a node.
       new DriverCheck(session, given).run();
-      LockRequests requests = atQuorum(session, given);
-      Map<String, String> stored =
-          requests.has(SettingsTable.DEFINITION) ? requests.readSettings() : Map.of();
+      Map<String, String> stored = settingsIn(atQuorum(session, given));
       // The keyspace's stored settings, such as its consistency, replace the configured ones.
       CassandraSettings agreed =
           CassandraSettings.of(KeyspaceSession.agreeing(config, store, stored), store);
       ExclusiveUse use = new ExclusiveUse(atQuorum(session, agreed), /* isLockTableKnown= */ false);
-      return task.apply(use, SchemaVersion.of(stored));
+      return task.apply(use);
     } catch (RuntimeException e) {
       throw KeyspaceSession.explained(given, Stages.unwrap(e));
     } finally {
       session.closeAsync();
     }
+  }
+
+  private static Map<String, String> settingsIn(LockRequests requests) {
+    return requests.has(SettingsTable.DEFINITION) ? requests.readSettings() : Map.of();
+  }
+
+  /** The keyspace's schema version; 0 if no settings are found. */
+  public int schemaVersion() {
+    return Schema.versionOf(settingsIn(requests));
   }
 
   /** The addresses of the nodes that have renewed their record in the last minute. */
@@ -172,10 +179,18 @@ public final class ExclusiveUse {
         .toList();
   }
 
+  /** The recorded nodes whose builds do not support this build's schema version. */
+  public List<NodeRow> earlierNodes() {
+    return scan(NodesTable.DEFINITION, NodesTable.SCAN).stream()
+        .map(NodesTable::node)
+        .filter(node -> node.schemaVersion() < Schema.VERSION)
+        .toList();
+  }
+
   /** The writers of builds that do not know the lock. Some may have ended or died. */
   public List<WriterRow> earlierWriters() {
     return scan(WritersTable.DEFINITION, WritersTable.SCAN).stream()
-        .filter(row -> !new SchemaVersion(WritersTable.schemaVersion(row)).hasLock())
+        .filter(row -> WritersTable.schemaVersion(row) < LOCK_VERSION)
         .map(WritersTable::listed)
         .flatMap(Optional::stream)
         .toList();
@@ -209,9 +224,9 @@ public final class ExclusiveUse {
     });
   }
 
-  /** Shuts out the nodes that do not support this build's schema version. */
+  /** Shuts out the nodes that do not support this build's schema version. Needs the lock. */
   public void requireLatestVersion() {
-    ifLockExists(() -> lock.requireSchemaVersion(Schema.VERSION));
+    lock.requireSchemaVersion(Schema.VERSION);
   }
 
   private void ifLockExists(Runnable change) {

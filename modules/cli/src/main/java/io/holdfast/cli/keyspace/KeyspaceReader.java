@@ -125,7 +125,7 @@ public final class KeyspaceReader implements AutoCloseable {
    *     replace those in it
    * @param store the path of the store's sections there
    * @throws IllegalArgumentException if the configuration is wrong, or the keyspace has no Holdfast
-   *     tables that this version can read
+   *     tables of this schema version
    * @throws StorageException if Cassandra cannot be reached
    */
   public static KeyspaceReader open(Config config, String store) {

@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.keyspace;
 
-import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import com.datastax.oss.driver.internal.core.config.typesafe.DefaultDriverConfigLoader;
 import com.typesafe.config.Config;
@@ -22,28 +18,19 @@ import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.ContactPoints;
 import io.holdfast.internal.cassandra.session.DriverDefaults;
 import io.holdfast.internal.cassandra.startup.DriverCheck;
-import io.holdfast.internal.cassandra.startup.NodeQuery;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.errors.StorageException.Effect;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
  * The connection of a {@link KeyspaceReader}. The tool must read the same quorums as the nodes. So
  * it takes the consistency, the partition size and the feed's switch from the keyspace's table
  * {@code settings}, and refuses another data centre than the stored one. It changes nothing.
- *
- * <p>{@link #askEachServer} reads the tables that are local to each Cassandra server.
  *
  * @param config the given configuration, with the stored settings in the place of its own
  * @param stored the rows of the table {@code settings}, by name
@@ -111,18 +98,15 @@ record KeyspaceSession(
     Config agreed = agreeing(config, given.store(), stored);
     CassandraSettings settings = CassandraSettings.of(agreed, given.store());
     // The quorum depends on the consistency, which the stored settings may have replaced.
-    new StoredSettings(requests, settings).checkFound(stored, quorumDatacenter(session, settings));
+    StoredSettings storedSettings = new StoredSettings(requests, settings);
+    storedSettings.checkFound(stored, new DriverCheck(session, settings).run());
+    storedSettings.requireMigrated(stored);
     StoreOrigin.requirePartitionSize(settings, stored);
     Statements statements =
         Statements.prepare(session, settings, Schema.TABLES, /* scans= */ true)
             .toCompletableFuture()
             .join();
     return new KeyspaceSession(session, agreed, settings, stored, statements);
-  }
-
-  /** Checks the driver. Returns the data centre whose replicas make a quorum; empty for all. */
-  private static Optional<String> quorumDatacenter(CqlSession session, CassandraSettings settings) {
-    return new DriverCheck(session, settings).run();
   }
 
   /** The configuration, with the stored settings in the place of its own. */
@@ -151,47 +135,5 @@ record KeyspaceSession(
         "read the settings of keyspace '%s'".formatted(settings.keyspace()),
         failure,
         Failures.Sent.PLAIN);
-  }
-
-  /**
-   * Queries a table that differs on each Cassandra server, and returns the rows of all. It asks the
-   * servers that the application can be connected to: those of its data centre, or all of them with
-   * {@code consistency = quorum}.
-   *
-   * @throws DriverException if one of them does not answer
-   */
-  List<NodeQuery.Cells> askEachServer(String query) {
-    Optional<String> quorumDatacenter = quorumDatacenter(session(), settings());
-    String profile = settings().driverProfile();
-    SimpleStatement select = SimpleStatement.newInstance(query).setExecutionProfileName(profile);
-    Duration timeout =
-        session()
-            .getContext()
-            .getConfig()
-            .getProfile(profile)
-            .getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
-    List<NodeQuery.Cells> rows = new ArrayList<>();
-    // The driver's distance puts connected nodes first. Only their refusals, as for a missing
-    // permission, come as the driver's own exceptions.
-    List<Node> servers = new ArrayList<>(session().getMetadata().getNodes().values());
-    servers.sort(Comparator.comparing(Node::getDistance));
-    for (Node server : servers) {
-      if (quorumDatacenter.isEmpty() || quorumDatacenter.get().equals(server.getDatacenter())) {
-        rows.addAll(askServer(server, select, timeout));
-      }
-    }
-    return rows;
-  }
-
-  /** Blocks, and throws each failure as a {@link DriverException}. */
-  private List<NodeQuery.Cells> askServer(Node server, SimpleStatement select, Duration timeout) {
-    try {
-      return NodeQuery.ask(session(), server, select, timeout).toCompletableFuture().join();
-    } catch (CompletionException e) {
-      Throwable cause = Stages.unwrap(e);
-      throw cause instanceof DriverException known
-          ? known
-          : AllNodesFailedException.fromErrors(List.of(Map.entry(server, cause)));
-    }
   }
 }

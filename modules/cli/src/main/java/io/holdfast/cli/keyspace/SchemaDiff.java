@@ -13,7 +13,6 @@ import io.holdfast.internal.cassandra.schema.LiveSchema;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaCheck;
 import io.holdfast.internal.cassandra.schema.SchemaSetup;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StorageDemands;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
@@ -43,6 +42,8 @@ public final class SchemaDiff {
   public enum Kind {
     /** A table, a column, a setting or a record is missing. A start adds it, if it may. */
     MISSING,
+    /** The schema version is too low, so a start is refused. */
+    OUTDATED,
     /** A start is refused. */
     REFUSED,
     /** Some requests may fail, or cost more than they have to. */
@@ -59,6 +60,10 @@ public final class SchemaDiff {
    *     it
    */
   public record Difference(Kind kind, String text, @Nullable String statement) {
+    public boolean stopsStart() {
+      return kind != Kind.WARNING && kind != Kind.UNKNOWN;
+    }
+
     /** Whether the statement only improves a table's options, whichever builds use it. */
     public boolean tunes() {
       return kind == Kind.WARNING && statement != null && statement.startsWith("ALTER TABLE");
@@ -176,9 +181,8 @@ public final class SchemaDiff {
     if (live.has(StoreLockTable.DEFINITION)) {
       checkStoreLock(live);
     }
-    if (check.refusals().isEmpty()
-        && differences.stream()
-            .noneMatch(one -> one.kind() == Kind.MISSING || one.kind() == Kind.REFUSED)) {
+    // The rows of an outdated keyspace are checked after its migration, which their repair needs.
+    if (check.refusals().isEmpty() && differences.stream().noneMatch(Difference::stopsStart)) {
       await(setup.checkUse(check, datacenter));
     }
     addFindings(check);
@@ -207,18 +211,9 @@ public final class SchemaDiff {
     }
   }
 
-  /** Reports what a start would add, and the changes of version that need an operator. */
+  /** Reports what a start would add, and an outdated schema version. */
   private void compareWithLatestVersion(Live live, Optional<String> datacenter) {
     Map<String, String> storedValues = live.storedValues();
-    int version =
-        storedValues.containsKey(Schema.SCHEMA_VERSION)
-            ? SchemaVersion.of(storedValues).number()
-            : Schema.VERSION;
-    if (version == Schema.FIRST_VERSION) {
-      add(
-          Kind.WARNING,
-          "the keyspace has schema version 1, whose nodes would take new events for rejected ones: stop all of them first");
-    }
     var replicationToRecord = setup.unrecorded(live.schema(), datacenter);
     List<Addition> missing =
         Addition.missing(
@@ -226,14 +221,22 @@ public final class SchemaDiff {
     missing.forEach(one -> addMissing(one, /* mayHaveEvents= */ live.has(EventsTable.DEFINITION)));
     compareColumns(live, missing.stream().map(Addition::name).toList());
     addUnknown(live);
-    if (version < Schema.VERSION) {
-      // The statement names the version that it replaces. The additions run before it, and raise an
-      // earlier version to CLAIMING_VERSION, the latest that needs no operator.
+    if (Schema.isOutdated(storedValues)) {
+      // The first builds did not record it. A return to service needs it before any node starts.
+      datacenter
+          .filter(name -> !storedValues.containsKey(Schema.LOCAL_DATACENTER))
+          .ifPresent(name ->
+              add(
+                  Kind.MISSING,
+                  "%s (all nodes must use the data centre %s)"
+                      .formatted(Addition.nameOfSetting(Schema.LOCAL_DATACENTER), name),
+                  SettingsTable.insert(settings.keyspace(), Schema.LOCAL_DATACENTER, name)));
+      int version = Schema.versionOf(storedValues);
       add(
-          Kind.WARNING,
-          "for nodes of earlier builds, the keyspace has schema version %s, so %s; if none runs any more, change it"
-              .formatted(version, SchemaVersion.of(storedValues).limits()),
-          schema.changeToLatest(Math.max(version, Schema.CLAIMING_VERSION)));
+          Kind.OUTDATED,
+          "the keyspace has schema version %s, and nodes need %s: run `holdfast schema migrate --stopped`"
+              .formatted(version, Schema.VERSION),
+          schema.changeToLatest(version));
     }
   }
 

@@ -26,9 +26,12 @@ public record LoadedTables(Reads reads, long createdMicros) {
     return new LoadedTables(reads, column.getLong(0));
   }
 
-  /** Whether a backup was loaded, and neither a cut nor a writer has followed. */
+  /**
+   * Whether a backup was loaded, and neither a cut nor a writer has followed. A migration may have
+   * followed, so the schema version's write time says nothing.
+   */
   public boolean areUnused() {
-    return settingWrittenAt(Schema.SCHEMA_VERSION) < createdMicros
+    return settingWrittenAt(Schema.PARTITION_SIZE) < createdMicros
         && settingWrittenAt(SettingsKeys.RETURN_TO_SERVICE) < createdMicros
         && WriterClock.readAll(reads).stream().allMatch(it -> it.seenMicros() < createdMicros);
   }

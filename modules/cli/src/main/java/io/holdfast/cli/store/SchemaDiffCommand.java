@@ -6,7 +6,6 @@ import io.holdfast.cli.common.HoldfastCommand;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.keyspace.SchemaDiff;
 import io.holdfast.cli.keyspace.SchemaDiff.Difference;
-import io.holdfast.cli.keyspace.SchemaDiff.Kind;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -22,11 +21,9 @@ class SchemaDiffCommand extends HoldfastCommand {
   public Integer call() {
     List<Difference> differences = SchemaDiff.read(connection().config(), connection().store());
     print(differences, out -> print(differences, out));
-    // UNKNOWN is a table or a column that this version does not use.
-    boolean isFine =
-        differences.stream()
-            .allMatch(one -> one.kind() == Kind.WARNING || one.kind() == Kind.UNKNOWN);
-    return isFine ? ExitCode.FINE : ExitCode.NEGATIVE;
+    return differences.stream().anyMatch(Difference::stopsStart)
+        ? ExitCode.NEGATIVE
+        : ExitCode.FINE;
   }
 
   private static void print(List<Difference> differences, PrintWriter out) {

@@ -2,59 +2,45 @@
 package io.holdfast.cli.store;
 
 import io.holdfast.cli.common.Confirmation;
-import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.common.StoppedNodes;
-import io.holdfast.cli.keyspace.EarlierBuilds;
 import io.holdfast.cli.keyspace.ExclusiveUse;
-import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.cli.keyspace.SchemaDiff;
 import io.holdfast.cli.keyspace.SchemaDiff.Difference;
 import io.holdfast.cli.keyspace.SchemaDiff.Kind;
-import io.holdfast.internal.cassandra.schema.Schema;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Brings the live tables to this version, and shows the differences that are left. The first step
- * adds what is missing, while nodes of an earlier build may run. The second one raises the schema
- * version, after they have ended. So a run takes only one step, unless all nodes are stopped.
- *
- * <p>A rolling upgrade thus runs this command, replaces the nodes, and runs it again. Each run also
- * applies <em>tunings</em>: better options of tables, which suit all builds. Nothing is changed
- * while a difference needs an operator, such as a missing keyspace.
+ * Brings the live tables to this version, and shows the differences that are left. It adds what is
+ * missing, raises the schema version, and applies <em>tunings</em>: better options of tables, which
+ * suit all builds. Nothing is changed while a difference needs an operator, such as a missing
+ * keyspace.
  */
 @Command(
     name = "migrate",
     description =
-        "Adds everything that this version needs to start. If nothing is missing, changes"
-            + " the schema version, unless a node of an earlier build may still be running. Safe"
-            + " to run again.")
+        "Adds everything that this version needs to start, and raises the schema version unless"
+            + " a node of an earlier version may still be running. Safe to run again.")
 final class SchemaMigrateCommand extends SchemaDiffCommand {
+  /** From this schema version on, every running node has a row in the table {@code nodes}. */
+  private static final int RECORDING_VERSION = 9;
+
   @Mixin private Confirmation confirmation = new Confirmation();
 
   @Option(
       names = "--earlier-builds-ended",
       description =
-          "Changes the schema version without looking for nodes of earlier builds. Use it"
-              + " if other programs are mistaken for such nodes.")
+          "Confirms that no node of an earlier build is running or frozen. Needed below schema"
+              + " version 9, where an idle node leaves no trace.")
   private boolean haveEarlierBuildsEnded;
 
-  @Option(
-      names = "--require-latest",
-      description = "Exits with 1 unless the keyspace has the latest schema version afterwards.")
-  private boolean requiresLatest;
-
-  @Option(
-      names = "--stopped",
-      description =
-          "Adds what is missing and changes the schema version in one run. Refused while a"
-              + " node is running.")
+  @Option(names = "--stopped", description = "Refuses to migrate while any node is running.")
   private boolean areNodesStopped;
 
   @Override
@@ -64,127 +50,80 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
       migrate(found);
     }
     // Compares again, and prints the remaining differences as `schema diff` does.
-    int code = super.call();
-    boolean mustBeLatest = requiresLatest || areNodesStopped;
-    return code == ExitCode.FINE && mustBeLatest ? exitCodeOfVersion() : code;
-  }
-
-  /** The differences that one run removes. */
-  private record Plan(
-      List<Difference> missing, List<Difference> oldVersion, List<Difference> tunings) {
-    boolean adds() {
-      return !missing.isEmpty();
-    }
-
-    boolean raisesVersion() {
-      return !oldVersion.isEmpty();
-    }
-
-    boolean tunes() {
-      return !tunings.isEmpty();
-    }
+    return super.call();
   }
 
   private void migrate(List<Difference> found) {
-    Plan plan = plan(found);
-    boolean isStepDue = plan.adds() || plan.raisesVersion();
-    if (!isStepDue && !plan.tunes()) {
+    List<Difference> missing = ofKind(found, Kind.MISSING);
+    List<Difference> outdated = ofKind(found, Kind.OUTDATED);
+    List<Difference> tunings = found.stream().filter(Difference::tunes).toList();
+    boolean isStepDue = !missing.isEmpty() || !outdated.isEmpty();
+    if (!isStepDue && tunings.isEmpty()) {
       return;
     }
     if (areNodesStopped && isStepDue) {
-      StoppedNodes.requireNone(
-          ExclusiveUse.findRecordedNodes(connection().config(), connection().store()),
-          "; or leave out --stopped");
+      StoppedNodes.requireNone(withStore(ExclusiveUse::recordedNodes), "; or leave out --stopped");
     }
-    found.forEach(this::tell);
-    confirm(plan);
-    carryOut(plan);
-  }
-
-  private Plan plan(List<Difference> found) {
-    List<Difference> missing = fixable(found, Kind.MISSING);
-    boolean mayRaiseVersion = missing.isEmpty() || areNodesStopped;
-    // Apart from tunings, the only warning with a statement is that of an old schema version.
-    List<Difference> oldVersion = mayRaiseVersion ? fixable(found, Kind.WARNING) : List.of();
-    return new Plan(missing, oldVersion, found.stream().filter(Difference::tunes).toList());
-  }
-
-  private void carryOut(Plan plan) {
-    if (plan.adds()) {
-      runStatementsOf(plan.missing());
-    }
-    if (plan.raisesVersion() && (haveEarlierBuildsEnded || checkNoEarlierBuildRuns())) {
-      raiseVersion(plan.oldVersion());
-    }
-    if (plan.tunes()) {
-      runStatementsOf(plan.tunings());
-    }
-  }
-
-  private void runStatementsOf(List<Difference> differences) {
-    SchemaDiff.remove(connection().config(), connection().store(), differences);
-  }
-
-  private void confirm(Plan plan) {
     StringJoiner changes = new StringJoiner(" ");
-    if (plan.adds()) {
+    if (!missing.isEmpty()) {
       changes.add(
           "What is missing is added. Any condition in parentheses above must hold. Settings come"
               + " from --config, or else are the defaults.");
     }
-    if (plan.tunes()) {
+    if (!tunings.isEmpty()) {
       changes.add("The options of tables are changed as shown.");
     }
-    if (plan.raisesVersion()) {
+    if (!outdated.isEmpty()) {
+      requireNoUnseenNodes();
       changes.add(
-          "The schema version is changed. All nodes of earlier builds must have ended, and cannot"
-              + " start any more."
-              + (areNodesStopped ? "" : " Nodes of this build may go on running."));
+          "The schema version is changed. All nodes that support only an earlier version must have"
+              + " ended, and cannot start any more.");
     }
+    found.forEach(this::tell);
     confirmation.require(changes.toString(), this::tell);
-  }
 
-  /**
-   * First shuts out earlier builds with the store's lock, in case one of their nodes was not seen.
-   */
-  private void raiseVersion(List<Difference> changes) {
-    try (KeyspaceReader keyspace = connection().open()) {
-      ExclusiveUse.of(keyspace).requireLatestVersion(); // Stores this demand in the lock.
+    runStatementsOf(missing);
+    if (!outdated.isEmpty()) {
+      shutOutEarlierBuilds();
+      runStatementsOf(outdated);
     }
-    runStatementsOf(changes);
+    runStatementsOf(tunings);
   }
 
-  private int exitCodeOfVersion() {
-    try (KeyspaceReader keyspace = connection().open()) {
-      int version = SchemaVersion.of(keyspace.settings()).number();
-      return version == Schema.VERSION
-          ? ExitCode.FINE
-          : absent(
-              "The keyspace has schema version %s, and the latest is %s. Run this command again when all nodes run this build."
-                  .formatted(version, Schema.VERSION));
+  private void requireNoUnseenNodes() {
+    int version = withStore(ExclusiveUse::schemaVersion);
+    if (version < RECORDING_VERSION && !haveEarlierBuildsEnded) {
+      throw new IllegalArgumentException(
+          ("Nothing was changed, since an idle node leaves no trace in schema version %s. Check that"
+                  + " no node of an earlier build is running or frozen, and add --earlier-builds-ended.")
+              .formatted(version));
     }
   }
 
-  /**
-   * Prints any signs of a node of an earlier build, and returns true if there are none. Signs fail
-   * the command only with {@code --stopped}. Otherwise it may be a repeated job of a rollout, and
-   * must not stop that rollout from replacing the earlier build.
-   */
-  private boolean checkNoEarlierBuildRuns() {
-    try (EarlierBuilds builds = new EarlierBuilds(connection().config(), connection().store())) {
-      List<String> obstacles = VersionObstacles.find(builds, this::tell);
-      if (!obstacles.isEmpty()) {
-        tell("The schema version is not changed, because an earlier build may still run:");
-        obstacles.forEach(obstacle -> tell("  " + Printable.of(obstacle)));
-        String otherwise =
-            " If none of the above is a node of this store, add --earlier-builds-ended.";
-        if (areNodesStopped) {
-          throw new IllegalArgumentException(
-              "Stop all nodes, and run this command again." + otherwise);
-        }
-        tell("Run this command again when all nodes run this build." + otherwise);
-      }
-      return obstacles.isEmpty();
+  /** Uses the store's lock, in case one of their nodes is not seen. No column may be missing. */
+  private void shutOutEarlierBuilds() {
+    List<String> obstacles =
+        withStore(store -> {
+          List<String> seen = VersionObstacles.find(store, this::tell);
+          if (seen.isEmpty()) {
+            store.requireLatestVersion();
+          }
+          return seen;
+        });
+    if (!obstacles.isEmpty()) {
+      tell("The schema version is not changed, because an earlier build may still run:");
+      obstacles.forEach(obstacle -> tell("  " + Printable.of(obstacle)));
+      throw new IllegalArgumentException("Stop these nodes, and run this command again.");
+    }
+  }
+
+  private <T> T withStore(Function<ExclusiveUse, T> task) {
+    return ExclusiveUse.atAnyVersion(connection().config(), connection().store(), task);
+  }
+
+  private void runStatementsOf(List<Difference> differences) {
+    if (!differences.isEmpty()) {
+      SchemaDiff.remove(connection().config(), connection().store(), differences);
     }
   }
 
@@ -195,11 +134,8 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
             && (statement == null || statement.startsWith("CREATE KEYSPACE")));
   }
 
-  /** The differences of a kind that a statement removes, without the tunings. */
-  private static List<Difference> fixable(List<Difference> found, Kind kind) {
-    return found.stream()
-        .filter(one -> one.kind() == kind && one.statement() != null && !one.tunes())
-        .toList();
+  private static List<Difference> ofKind(List<Difference> found, Kind kind) {
+    return found.stream().filter(one -> one.kind() == kind).toList();
   }
 
   private void tell(Difference difference) {

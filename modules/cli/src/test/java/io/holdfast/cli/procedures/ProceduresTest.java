@@ -109,10 +109,6 @@ class ProceduresTest {
       Node old = nodes.start(Release.latest(), Datacenters.config(west, ADMINISTRATOR));
       old.run("ready", "subscribe", "append Order|1 Counted", "append Order|2 Counted");
       grantAndRepair();
-      datacenters.cql(
-          new Steps("operations/upgrading.md", "### Raising the schema version")
-              .last()
-              .replace("TO holdfast", "TO " + OPERATOR));
       List<String> before = feed(old);
       assertThat(before).hasSize(2);
       awaitHandled(nodes, before);

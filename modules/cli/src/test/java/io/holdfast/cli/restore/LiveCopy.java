@@ -157,7 +157,7 @@ public final class LiveCopy {
     loadWithout(tables);
   }
 
-  void prepare() {
+  public void prepare() {
     Tool.Result prepared = tool.run("prepare-restore", "--yes");
     assertThat(prepared.code()).as(prepared.err()).isEqualTo(ExitCode.FINE);
   }
@@ -167,7 +167,7 @@ public final class LiveCopy {
     return List.copyOf(inserts.keySet());
   }
 
-  void loadWithout(String... tables) throws Exception {
+  public void loadWithout(String... tables) throws Exception {
     for (String table : inserts.keySet()) {
       if (!List.of(tables).contains(table)) {
         load(table);

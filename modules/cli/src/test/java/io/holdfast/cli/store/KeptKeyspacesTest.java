@@ -3,6 +3,7 @@ package io.holdfast.cli.store;
 
 import static io.holdfast.cli.Application.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -12,6 +13,7 @@ import io.holdfast.cli.Application;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.cli.restore.LiveCopy;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventStore;
@@ -19,7 +21,6 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.internal.cassandra.schema.Schema;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.test.Release;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
@@ -135,18 +136,23 @@ class KeptKeyspacesTest {
     KeptKeyspace.save(CASSANDRA.session(), keyspace, KEPT.resolve(file));
   }
 
-  /** As in a rolling upgrade. The second node is the first to write to some of the streams. */
+  /** The second node is the first to write to some of the streams. */
   @Tag("slow")
   @ParameterizedTest
   @MethodSource("keptByReleases")
-  void opensWholeAsItIsAndAtTheLatestVersion(String file) throws Exception {
+  void opensWhole(String file) throws Exception {
     Tool tool = load(file);
     int version = versionOf(file);
-    try (Application node = start(CASSANDRA.config(), Math.max(version, Schema.CLAIMING_VERSION))) {
+    if (version < Schema.VERSION) {
+      assertStartRefused("holdfast schema migrate --stopped");
+      assertDone(migrate(tool));
+    }
+    // As in a rolling upgrade, the first node adds what a keyspace of the latest version lacks.
+    try (Application node = start(CASSANDRA.config())) {
       assertWholeAndGoOn(node, version, 0);
     }
     assertDone(tool.run("verify"));
-    if (new SchemaVersion(version).hasBids()) {
+    if (version >= 10) {
       String claimed = "SELECT owner, contested FROM %s.streams WHERE persistence_id = 'Order|1'";
       assertThat(execute(claimed))
           .as("the kept seal and bid need no full claim")
@@ -154,7 +160,7 @@ class KeptKeyspacesTest {
           .matches(row -> row.isNull("owner") && row.isNull("contested"));
     }
 
-    assertWholeAtTheLatestVersion(tool, version, 1);
+    assertWholeWithoutCreation(tool, version, 1);
   }
 
   @Tag("slow")
@@ -162,7 +168,7 @@ class KeptKeyspacesTest {
   @ParameterizedTest
   @MethodSource("keptBetweenReleases")
   void opensThoseOfUnreleasedBuildsToo(String file) throws Exception {
-    opensWholeAsItIsAndAtTheLatestVersion(file);
+    opensWhole(file);
   }
 
   /** Its headers have no checksums, and do not say where their batches end. */
@@ -171,7 +177,7 @@ class KeptKeyspacesTest {
   @Test
   void redactsTheEventsOfTheFirstRelease() throws Exception {
     Tool tool = load("2-7e87b16.cql");
-    start(CASSANDRA.config(), Schema.CLAIMING_VERSION).close();
+    assertDone(migrate(tool));
     for (String version : List.of("10", "13")) {
       // The same metadata in other bytes, so that the history stays as it is.
       Path file = Files.writeString(folder.resolve("metadata"), "{ \"userId\": \"Zoë\" }");
@@ -186,16 +192,68 @@ class KeptKeyspacesTest {
       assertDone(result);
       assertThat(result.out()).contains("rewrite the event");
     }
-    assertWholeAtTheLatestVersion(tool, 2, 0);
+    assertWholeWithoutCreation(tool, 2, 0);
   }
 
-  /** One run of the tool also adds the tables and columns. */
+  /** Each step is also tried too early. */
   @Tag("slow")
   @Tag("cli")
   @ParameterizedTest
-  @ValueSource(strings = {"2-7e87b16.cql", "9-00a1a07d.cql"})
-  void opensWholeAfterOneMigration(String file) throws Exception {
-    assertWholeAtTheLatestVersion(load(file), versionOf(file), 0);
+  @ValueSource(strings = {"2-7e87b16.cql", "7-7cf624b5.cql", "9-00a1a07d.cql"})
+  void restoresABackupOfAnEarlierVersion(String file) throws Exception {
+    Tool tool = load(file);
+    String tables = "SELECT table_name FROM system_schema.tables WHERE keyspace_name = '%s'";
+    LiveCopy backup = new LiveCopy(CASSANDRA.session(), tool);
+    backup.takeTables(execute(tables).stream().map(row -> row.getString(0)).toList()::contains);
+    String[] keepingAll = {"return-to-service", "--yes", "--save-to=" + folder};
+    String[] asOf = {"return-to-service", "-y", "--save-to=" + folder, "--as-of=" + backup.began()};
+    assertDone(migrate(tool));
+    try (Application node = start(CASSANDRA.config())) {
+      node.append("Order|1", 1);
+    }
+
+    backup.prepare();
+    Tool.Result early = migrate(tool);
+    assertThat(early.out()).contains("refused:", "load the backup first");
+    assertThat(early.code()).isEqualTo(ExitCode.NEGATIVE);
+
+    backup.loadWithout();
+    List<String> loaded = settings();
+    assertStartRefused("holdfast schema migrate --stopped");
+    assertRefused(tool.run(asOf), "holdfast schema migrate --stopped");
+    assertThat(settings()).isEqualTo(loaded);
+
+    assertDone(migrate(tool));
+    assertStartRefused("holdfast return-to-service");
+    assertRefused(tool.run(keepingAll), "was loaded from a backup");
+
+    assertDone(tool.run(asOf));
+    try (Application node = start(CASSANDRA.config())) {
+      assertStreams(node, 13);
+      assertThat(Notebook.ask(Notebook.open(node.system().classicSystem()), "c"))
+          .isEqualTo(KeptHistory.PAGE + "abc");
+      assertThat(node.append("Order|1", 1)).isEqualTo(14);
+    }
+    assertDone(tool.run("verify"));
+  }
+
+  private List<String> settings() {
+    return execute("SELECT * FROM %s.settings").stream().map(Row::getFormattedContents).toList();
+  }
+
+  private static void assertRefused(Tool.Result result, String reason) {
+    assertThat(result.err()).contains(reason);
+    assertThat(result.code()).isEqualTo(ExitCode.WRONG_USE);
+  }
+
+  private void assertStartRefused(String remedy) {
+    try (Application node = Application.start(CASSANDRA.config(), keyspace)) {
+      assertThatThrownBy(() -> get(node.store().ready())).hasMessageContaining(remedy);
+    }
+  }
+
+  private static Tool.Result migrate(Tool tool) {
+    return tool.run("schema", "migrate", "--stopped", "--yes", "--earlier-builds-ended");
   }
 
   @Tag("slow")
@@ -203,7 +261,7 @@ class KeptKeyspacesTest {
   @MethodSource("keptWithBookings")
   void processesKeysAndErasuresGoOn(String file) throws Exception {
     Tool tool = load(file);
-    try (Application node = start(CASSANDRA.config(), versionOf(file))) {
+    try (Application node = start(CASSANDRA.config())) {
       KeptBookings bookings = new KeptBookings(node, KeptHistory.masterKey(folder));
       bookings.assertProcessesGoOn();
       bookings.assertKeysGoOn();
@@ -217,7 +275,7 @@ class KeptKeyspacesTest {
   @MethodSource("keptWithIncidents")
   void offsetsRequestsAndOpenCommandsGoOn(String file) throws Exception {
     Tool tool = load(file);
-    try (Application node = start(CASSANDRA.config(), versionOf(file))) {
+    try (Application node = start(CASSANDRA.config())) {
       KeptIncidents incidents = new KeptIncidents(CASSANDRA, tool);
       incidents.assertFiltersFindTheRedactedEvent(node);
       incidents.assertADecidedRowIsNotRepeated(node);
@@ -248,20 +306,15 @@ class KeptKeyspacesTest {
     Tool tool = load(file);
     assertDone(tool.run("schema", "migrate", "--yes"));
     assertDone(tool.run("subscriptions", "reset", "Transferring.process", "--to=beginning", "-y"));
-    try (Application node = start(CASSANDRA.config(), versionOf(file))) {
+    try (Application node = start(CASSANDRA.config())) {
       new KeptTransfers(node).assertProcessesGoOnAfterAReset(file);
     }
   }
 
-  private void assertWholeAtTheLatestVersion(Tool tool, int version, int earlierNodes)
+  private void assertWholeWithoutCreation(Tool tool, int version, int earlierNodes)
       throws Exception {
-    // Without records of nodes, the session of this test could be an idle node.
-    assertDone(
-        new SchemaVersion(version).recordsNodes()
-            ? tool.run("schema", "migrate", "--stopped", "--yes")
-            : tool.run("schema", "migrate", "--stopped", "--yes", "--earlier-builds-ended"));
     Config production = ConfigFactory.parseString("holdfast.cassandra.schema.create = off");
-    try (Application node = start(production.withFallback(CASSANDRA.config()), Schema.VERSION)) {
+    try (Application node = start(production.withFallback(CASSANDRA.config()))) {
       assertWholeAndGoOn(node, version, earlierNodes);
       assertThat(node.append("Truncated|1", 1)).isEqualTo(4);
       assertThat(node.append("Limited|1", 1)).isEqualTo(4);
@@ -274,14 +327,10 @@ class KeptKeyspacesTest {
     assertDone(tool.run("verify"));
   }
 
-  /** Starts a node, and asserts the schema version at which it has opened the keyspace. */
-  private Application start(Config config, int version) throws Exception {
+  private Application start(Config config) throws Exception {
     Application node = Application.start(config, keyspace);
     try {
       get(node.store().ready());
-      assertThat(execute("SELECT value FROM %s.settings WHERE name = 'schema-version'"))
-          .extracting(row -> row.getString(0))
-          .containsExactly(Integer.toString(version));
       return node;
     } catch (Exception | AssertionError e) {
       node.close();
@@ -382,8 +431,9 @@ class KeptKeyspacesTest {
             "the setting consistency (all nodes must have holdfast.cassandra.consistency = local-q",
             "the setting fencing",
             "the setting feed (all nodes must have holdfast.journal.feed = on)",
-            "schema-version 3 (nodes of schema version 2 must not need another start)");
-    Tool.Result asked = tool.answering("no\n", "schema", "migrate");
+            "the setting local-datacenter (all nodes must use the data centre datacenter1)",
+            "the keyspace has schema version 2");
+    Tool.Result asked = tool.answering("no\n", "schema", "migrate", "--earlier-builds-ended");
     assertThat(asked.code()).isEqualTo(ExitCode.WRONG_USE);
     assertThat(asked.err()).contains(missing);
 
@@ -403,13 +453,14 @@ class KeptKeyspacesTest {
         Files.writeString(
             folder.resolve("node.conf"),
             "holdfast { cassandra { partition-size = 10, consistency = quorum }, journal.feed = off }");
-    Tool.Result migrated = tool.run("schema", "migrate", "--yes", "--config", config.toString());
+    Tool.Result migrated =
+        tool.run("schema", "migrate", "-y", "--earlier-builds-ended", "--config=" + config);
     assertThat(migrated.code()).as(migrated.toString()).isEqualTo(ExitCode.FINE);
     try (KeyspaceReader reader = tool.open()) {
       assertThat(reader.settings())
           .isEqualTo(
               Map.of(
-                  "schema-version", "3",
+                  "schema-version", "10",
                   "partition-size", "10",
                   "consistency", "quorum",
                   "fencing", "on",
@@ -418,7 +469,7 @@ class KeptKeyspacesTest {
   }
 
   private static void assertMigratesNothing(Tool tool, String reason) {
-    Tool.Result left = tool.run("schema", "migrate", "--yes");
+    Tool.Result left = migrate(tool);
     assertThat(left.code()).isEqualTo(ExitCode.NEGATIVE);
     assertThat(left.out()).contains(reason, "missing: streams.births", "missing: the setting feed");
   }

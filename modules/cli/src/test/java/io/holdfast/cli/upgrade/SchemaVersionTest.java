@@ -2,7 +2,6 @@
 package io.holdfast.cli.upgrade;
 
 import static io.holdfast.cli.Application.get;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,20 +9,10 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.cli.Application;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
-import io.holdfast.eventstore.AppendBatchInput;
-import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.NewEvent;
-import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.eventstore.subscription.FailurePolicy;
-import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -46,52 +35,34 @@ class SchemaVersionTest {
 
   @Test
   @Tag("slow")
-  void subscriptionsWaitForTheVersion() throws Exception {
+  void refusesTheStoreAndTheToolUntilTheMigration(@TempDir Path folder) throws Exception {
+    Tool tool = new Tool(CASSANDRA.contactPoint(), keyspace);
     try (Application first = Application.start(CASSANDRA.config(), keyspace)) {
-      get(
-          first
-              .store()
-              .appendBatch(AppendBatchInput.of("Order|1", List.of(NewEvent.of("Pair", Map.of())))));
+      first.append("Order|1", 1);
     }
-    setVersion(7);
+    setVersion(9);
+    String[] refusal = {"has schema version 9", "holdfast schema migrate --stopped"};
+    for (String command :
+        List.of(
+            "verify",
+            "stream export Order|1",
+            "subscriptions list",
+            "erase --yes ann",
+            "repair --restored --apply --yes --save-to " + folder)) {
+      Tool.Result refused = tool.run(command.split(" ", -1));
+      assertThat(refused.err()).as(command).contains(refusal);
+      assertThat(refused.code()).as(command).isEqualTo(ExitCode.WRONG_USE);
+    }
     try (Application node = Application.start(CASSANDRA.config(), keyspace)) {
-      EventStore store =
-          EventStore.builder(node.system()).serializer(NodeProgram.splitting()).start();
-      CompletableFuture<Boolean> second = new CompletableFuture<>();
-      DurableSubscription all =
-          DurableSubscription.named("all")
-              .onFailure(FailurePolicy.parkEvent())
-              .start(
-                  store,
-                  item ->
-                      item.last()
-                          ? second
-                          : failedFuture(new IllegalStateException("the first part")));
-      ParkedEvent parked = await().until(() -> get(all.parked()), found -> !found.isEmpty()).get(0);
-      assertThat(parked.part()).hasValue(0);
-      await().until(() -> second.getNumberOfDependents() > 0);
-      for (String table : List.of("parked_events", "subscription_instances")) {
-        assertThat(
-                CASSANDRA
-                    .session()
-                    .execute("SELECT feed_offset FROM %s.%s".formatted(keyspace, table))
-                    .all())
-            .singleElement()
-            .extracting(row -> row.getString(0))
-            .asString()
-            .doesNotContain("@p");
-      }
-      second.complete(true);
+      assertThatThrownBy(() -> get(node.store().ready())).hasMessageContainingAll(refusal);
+      assertThatThrownBy(() -> node.append("Order|1", 1)).hasMessageContainingAll(refusal);
 
-      for (CompletionStage<Void> early : List.of(all.rescale(2), all.reset(parked.offset()))) {
-        assertThatThrownBy(() -> get(early))
-            .hasCauseInstanceOf(UnavailableException.class)
-            .hasMessageContainingAll("has schema version 7", "holdfast schema migrate");
-      }
-
-      new Tool(CASSANDRA.contactPoint(), keyspace).run("schema", "migrate", "--yes");
-      get(all.rescale(2));
-      assertThat(get(all.status()).instances()).hasSize(2);
+      // The refused node has left no record, and does not count as running.
+      Tool.Result migrated = tool.run("schema", "migrate", "--stopped", "--yes");
+      assertThat(migrated.code()).as(migrated.toString()).isEqualTo(ExitCode.FINE);
+    }
+    try (Application node = Application.start(CASSANDRA.config(), keyspace)) {
+      assertThat(node.append("Order|1", 1)).isEqualTo(2);
     }
   }
 
@@ -99,7 +70,7 @@ class SchemaVersionTest {
   @Tag("slow")
   void aRunningWriterOfAnEarlierVersionKeepsTheVersion() throws Exception {
     Tool tool = new Tool(CASSANDRA.contactPoint(), keyspace);
-    String[] migrate = {"schema", "migrate", "--yes", "--require-latest"};
+    String[] migrate = {"schema", "migrate", "--yes", "--earlier-builds-ended"};
     try (Application node = Application.start(CASSANDRA.config(), keyspace)) {
       node.append("Order|1", 1);
       setVersion(9);

@@ -181,22 +181,13 @@ public final class StreamsTable {
   private final Statements statements;
   private final GroupedReads reads;
   private final GroupedWrites writes;
-  private final boolean birthsNeedClaim;
 
-  /**
-   * @param birthsNeedClaim whether there may be nodes that do not know births
-   */
   public StreamsTable(
-      Requests requests,
-      Statements statements,
-      CassandraSettings settings,
-      GroupedWrites writes,
-      boolean birthsNeedClaim) {
+      Requests requests, Statements statements, CassandraSettings settings, GroupedWrites writes) {
     this.requests = requests;
     this.statements = statements;
     this.reads = new GroupedReads(requests, statements.get(SELECT), settings, "owner", "stream");
     this.writes = writes;
-    this.birthsNeedClaim = birthsNeedClaim;
   }
 
   public CompletionStage<Optional<StreamOwnership>> read(String persistenceId) {
@@ -229,8 +220,8 @@ public final class StreamsTable {
     return StreamOwnership.of(claimed, bids, lastContestedEpoch); // Drops outdated bids.
   }
 
-  /** Adds a bid, and returns whether the stream must be claimed before it has events. */
-  public CompletionStage<Boolean> announce(String persistenceId, Bid bid) {
+  /** Adds a bid. */
+  public CompletionStage<Void> announce(String persistenceId, Bid bid) {
     BoundStatement row =
         bid.isBirth()
             ? statements
@@ -246,9 +237,7 @@ public final class StreamsTable {
                 .set(1, BidColumns.of(bid), BidColumns.BIDS)
                 .setString(2, persistenceId)
                 .build();
-    return writes
-        .write(List.of(row), () -> "announce stream '%s'".formatted(persistenceId))
-        .thenApply(done -> birthsNeedClaim);
+    return writes.write(List.of(row), () -> "announce stream '%s'".formatted(persistenceId));
   }
 
   /** Lets no bid win until a {@link #take} has replaced this epoch. */

@@ -32,9 +32,8 @@ import java.util.function.ToLongFunction;
 /**
  * The table {@code event_copies}: copies of small batches, in the order of their writers' logs. The
  * feed gets the events of many streams from here with one request. A copy may be missing: the feed
- * then reads the stream. From schema version 9 on ({@code writesLanes}), copies go to the map
- * {@code lane_copies}, whose keys begin with their lane. Readers also use the former map, {@code
- * copies}.
+ * then reads the stream. Copies go to the map {@code lane_copies}, whose keys begin with their
+ * lane. Readers also use the map {@code copies}, which has those from before schema version 9.
  *
  * <p>When a stream deletes events, a removal replaces its copies by empty values. Unlike a
  * tombstone, such a value hides a late copy for ever, and reads do not count it. Only the retention
@@ -123,12 +122,9 @@ public final class EventCopiesTable {
   private final Requests requests;
   private final Statements statements;
   private final CassandraSettings settings;
-  private final boolean writesLanes;
   private final AtomicLong bytesInFlight = new AtomicLong();
 
-  public EventCopiesTable(
-      Requests requests, Statements statements, CassandraSettings settings, boolean writesLanes) {
-    this.writesLanes = writesLanes;
+  public EventCopiesTable(Requests requests, Statements statements, CassandraSettings settings) {
     this.requests = requests;
     this.statements = statements;
     this.settings = settings;
@@ -192,15 +188,13 @@ public final class EventCopiesTable {
 
   private BoundStatement update(
       Partition partition, long position, List<BatchCopy> copies, boolean isRemoval) {
-    // A removal sets both maps, because other nodes may have written the copy to either.
-    boolean setsFormer = isRemoval || !writesLanes;
-    boolean setsLaneCopies = isRemoval || writesLanes;
+    // A removal sets both maps, because the copy may be from before schema version 9.
     return statements
         .get(UPDATE)
         .boundStatementBuilder()
         .setLong(0, isRemoval ? REMOVAL_TIME : COPY_TIME)
-        .set(1, setsFormer ? cells(copies, CopyFormat::key) : Map.of(), copiesType)
-        .set(2, setsLaneCopies ? cells(copies, CopyFormat::laneKey) : Map.of(), copiesType)
+        .set(1, isRemoval ? cells(copies, CopyFormat::key) : Map.of(), copiesType)
+        .set(2, cells(copies, CopyFormat::laneKey), copiesType)
         .setUuid(3, partition.writer())
         .setLong(4, partition.bucket())
         .setLong(5, position)

@@ -129,21 +129,12 @@ public final class WritersTable {
   private final Statements statements;
   private final String address;
   private final int schemaVersion;
-  private final boolean proposes;
 
   /**
    * @param address the address of this actor system, for people
    * @param schemaVersion the latest one that this build supports
-   * @param proposes whether rows may have only candidates. Nodes of schema version 2 cannot read
-   *     such a row. If false, each writer enters itself
    */
-  public WritersTable(
-      Requests requests,
-      Statements statements,
-      String address,
-      int schemaVersion,
-      boolean proposes) {
-    this.proposes = proposes;
+  public WritersTable(Requests requests, Statements statements, String address, int schemaVersion) {
     this.requests = requests;
     this.statements = statements;
     this.address = address;
@@ -158,9 +149,6 @@ public final class WritersTable {
   }
 
   public CompletionStage<Void> propose(UUID writer, long number, Instant now) {
-    if (!proposes) {
-      return completedFuture(null);
-    }
     String operation = "register writer " + writer;
     return send(operation, PROPOSE, writer, now, address, schemaVersion, bucketOf(number), number)
         .thenApply(stored -> null);

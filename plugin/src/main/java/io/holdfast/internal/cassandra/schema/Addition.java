@@ -50,17 +50,6 @@ public record Addition(String name, @Nullable String condition, String statement
         missing.add(new Addition(nameOfSetting(name), condition, insert));
       }
     });
-    String version = stored.get(Schema.SCHEMA_VERSION);
-    if (version != null && Integer.parseInt(version) < Schema.CLAIMING_VERSION) {
-      // This is the last step. From then on, a node cannot start if it does not know the new
-      // columns or would read incomplete rows. Only an operator raises the version further.
-      String next = Integer.toString(Schema.CLAIMING_VERSION);
-      missing.add(
-          new Addition(
-              Schema.SCHEMA_VERSION + " " + next,
-              "nodes of schema version %s must not need another start".formatted(version),
-              SettingsTable.change(keyspace, Schema.SCHEMA_VERSION, version, next)));
-    }
     return missing;
   }
 

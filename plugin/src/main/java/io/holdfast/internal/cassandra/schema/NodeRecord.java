@@ -28,11 +28,10 @@ import org.slf4j.LoggerFactory;
  * Presence} calls {@link #begin} after connecting, and {@link #end} at shutdown. In between, the
  * node's row in the {@link NodesTable} is renewed, so that it does not expire. Thread-safe.
  *
- * <p>The row also lists the cluster's members, because builds before schema version 9 write no row.
- * If A lists A and B, and B has no row, {@code schema migrate} takes B for such a build.
+ * <p>The row also lists the cluster's members, by which nodes find {@link OtherClusters}.
  *
- * <p>A failed write is only logged, because a missing row is safe. It delays a migration. And a
- * command that needs all nodes stopped overlooks this node, but its store lock shuts the node out.
+ * <p>A failed write is only logged, because a missing row is safe. A command that needs all
+ * nodes stopped overlooks this node, but its store lock shuts the node out.
  */
 public final class NodeRecord {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRecord.class);
@@ -101,8 +100,7 @@ public final class NodeRecord {
     if (!members.isEmpty()) {
       otherClusters.look(members);
     }
-    return send(
-        NodesTable.INSERT, id, address, Schema.VERSION, NodesTable.clientIdOf(session), members);
+    return send(NodesTable.INSERT, id, address, Schema.VERSION, members);
   }
 
   /** Deletes the row, once. Call it before the session is closed. The stage never fails. */

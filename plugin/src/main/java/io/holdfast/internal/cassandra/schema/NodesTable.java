@@ -4,9 +4,7 @@ package io.holdfast.internal.cassandra.schema;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toSet;
 
-import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.internal.core.context.InternalDriverContext;
 import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
@@ -38,8 +36,8 @@ public final class NodesTable {
 
   static final TableStatement INSERT =
       DEFINITION.statement(
-          "INSERT INTO %s.nodes (node_id, address, schema_version, client_id, members)"
-              + " VALUES (?, ?, ?, ?, ?) USING TTL "
+          "INSERT INTO %s.nodes (node_id, address, schema_version, members)"
+              + " VALUES (?, ?, ?, ?) USING TTL "
               + TIME_TO_LIVE.toSeconds());
   static final TableStatement DELETE =
       DEFINITION.statement("DELETE FROM %s.nodes WHERE node_id = ?");
@@ -54,16 +52,13 @@ public final class NodesTable {
   public static final TableStatement SCAN =
       DEFINITION.scan("SELECT node_id, address, schema_version, client_id, members FROM %s.nodes");
 
-  /** The option by which the driver names its session to Cassandra. */
-  public static final String CLIENT_ID = "CLIENT_ID";
-
   /**
    * A running node.
    *
    * @param address in a cluster, with the number that distinguishes the starts at one address
    * @param members the addresses of all members of its cluster; empty unless the node is up in one
    */
-  public record NodeRow(String address, int schemaVersion, String clientId, Set<String> members) {}
+  public record NodeRow(String address, int schemaVersion, Set<String> members) {}
 
   private NodesTable() {}
 
@@ -80,13 +75,6 @@ public final class NodesTable {
     return new NodeRow(
         String.valueOf(row.getString("address")),
         row.getInt("schema_version"),
-        String.valueOf(row.getString("client_id")),
         requireNonNull(row.getSet("members", String.class), "members"));
-  }
-
-  public static String clientIdOf(CqlSession session) {
-    return ((InternalDriverContext) session.getContext())
-        .getStartupOptions()
-        .getOrDefault(CLIENT_ID, "");
   }
 }

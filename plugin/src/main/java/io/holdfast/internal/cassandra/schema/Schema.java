@@ -75,20 +75,26 @@ public final class Schema {
   /** The name of the keyspace in offsets of the feed: 16 hexadecimal digits, drawn at random. */
   public static final String STORE_ID = "store-id";
 
-  /** The version of the tables. Columns and tables may be added to a version. */
+  /**
+   * The only version on which a node runs. A version says which builds may share the keyspace, and
+   * not which tables exist: columns and tables may be added to it.
+   */
   public static final int VERSION = 10;
 
-  /**
-   * The last version in which even a new stream needs a claim. A start upgrades earlier tables to
-   * it. Later versions differ only in what nodes may do, so an operator must first confirm that all
-   * nodes of older builds are stopped.
-   */
-  public static final int CLAIMING_VERSION = 3;
+  /** The earliest version that can be migrated. */
+  static final int FIRST_VERSION = 1;
 
-  /** The earliest version that can be used. */
-  public static final int FIRST_VERSION = 1;
+  /** The version in the rows of the table {@code settings}, given by name; 0 if there is none. */
+  public static int versionOf(Map<String, String> stored) {
+    return Integer.parseInt(stored.getOrDefault(SCHEMA_VERSION, "0"));
+  }
 
-  /** Whether tables of this version can be used, perhaps after {@linkplain Addition additions}. */
+  /** Whether these rows name a version that must be migrated. */
+  public static boolean isOutdated(Map<String, String> stored) {
+    return stored.containsKey(SCHEMA_VERSION) && versionOf(stored) < VERSION;
+  }
+
+  /** Whether tables of this version can be used, perhaps after a migration. */
   static boolean isKnown(String version) {
     return IntStream.rangeClosed(FIRST_VERSION, VERSION)
         .anyMatch(known -> Integer.toString(known).equals(version));
@@ -135,7 +141,7 @@ public final class Schema {
     stored.put(SCHEMA_VERSION, Integer.toString(VERSION));
     stored.put(PARTITION_SIZE, Integer.toString(settings.partitionSize()));
     stored.put(CONSISTENCY, settings.consistency().setting());
-    // Earlier builds could turn the fence off, and compare this row.
+    // Every start requires this row, also that of the previous release.
     stored.put("fencing", "on");
     stored.put(FEED, settings.feed() ? "on" : "off");
     return stored;

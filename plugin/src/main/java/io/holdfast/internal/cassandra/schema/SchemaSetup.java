@@ -122,7 +122,7 @@ public final class SchemaSetup {
             readLock(heldLock).thenCompose(lock -> deriveCommit(stored).thenApply(done -> lock)))
         .thenCompose(lock ->
             checkUseAndAgree(datacenter, /* holdsLock= */ heldLock != null)
-                .thenApply(stored -> new Found(adviseToChangeVersion(stored), lock)));
+                .thenApply(stored -> new Found(stored, lock)));
   }
 
   private CompletionStage<?> deriveCommit(Map<String, String> stored) {
@@ -201,18 +201,6 @@ public final class SchemaSetup {
           }
           return lock;
         });
-  }
-
-  private Map<String, String> adviseToChangeVersion(Map<String, String> stored) {
-    int version = SchemaVersion.of(stored).number();
-    if (version < Schema.VERSION) {
-      LOG.info(
-          "Keyspace {} has schema version {}, so {}. When all nodes have this build, run `holdfast schema migrate`",
-          settings.keyspace(),
-          version,
-          SchemaVersion.of(stored).limits());
-    }
-    return stored;
   }
 
   /** Returns the settings that were stored before. */
@@ -302,14 +290,9 @@ public final class SchemaSetup {
         .thenCompose(agreed -> checkNewTables());
   }
 
-  /** The last write may raise the schema version, so it follows the others. */
   private CompletionStage<Void> writeSettings(List<String> additions) {
-    List<String> writes =
-        additions.stream().filter(cql -> !SetupRequests.changesSchema(cql)).toList();
-    int last = Math.max(0, writes.size() - 1);
-    return requests
-        .writeAll(writes.subList(0, last))
-        .thenCompose(done -> requests.writeAll(writes.subList(last, writes.size())));
+    return requests.writeAll(
+        additions.stream().filter(cql -> !SetupRequests.changesSchema(cql)).toList());
   }
 
   private IllegalStateException lacks(List<Addition> missing) {
@@ -336,6 +319,7 @@ public final class SchemaSetup {
         .read()
         .thenApply(stored -> {
           storedSettings.checkFound(stored, datacenter);
+          storedSettings.requireMigrated(stored);
           StoreOrigin.requirePartitionSize(settings, stored);
           LostDatacenters.refuseLost(session, settings.keyspace(), stored);
           return stored;

@@ -37,7 +37,6 @@ public final class SettingsTable {
           WITH read_repair = 'BLOCKING'\
           """);
 
-  /** Keep "AS": without it, the tool's {@code FormerProbe} takes a node for an earlier build. */
   private static final TableStatement SELECT =
       DEFINITION.statement("SELECT value, now() AS server_time FROM %s.settings WHERE name = ?");
 
@@ -51,10 +50,8 @@ public final class SettingsTable {
 
   private final Requests requests;
   private final Statements statements;
-  private volatile SchemaVersion lastVersion;
 
-  public SettingsTable(Requests requests, Statements statements, SchemaVersion atStart) {
-    this.lastVersion = atStart;
+  public SettingsTable(Requests requests, Statements statements) {
     this.requests = requests;
     this.statements = statements;
   }
@@ -68,20 +65,6 @@ public final class SettingsTable {
     return readVersion(timeout)
         .thenApply(row -> requireNonNull(row.getUuid(1), "now()"))
         .thenApply(now -> Instant.ofEpochMilli(Uuids.unixTimestamp(now)));
-  }
-
-  /** The keyspace's present schema version. */
-  public CompletionStage<SchemaVersion> version() {
-    return readVersion(null).thenApply(SettingsTable::versionOf);
-  }
-
-  /** The version that was read last. A journal {@linkplain #probe probes} a few times a minute. */
-  public SchemaVersion lastVersion() {
-    return lastVersion;
-  }
-
-  private static SchemaVersion versionOf(Row row) {
-    return new SchemaVersion(Integer.parseInt(String.valueOf(row.getString(0))));
   }
 
   /** When the feed was last turned on, by Cassandra's clock; empty if it is off. */
@@ -141,7 +124,6 @@ public final class SettingsTable {
                 "the table 'settings' has no schema version any more: rows were deleted",
                 Effect.NONE);
           }
-          lastVersion = versionOf(row);
           return row;
         });
   }

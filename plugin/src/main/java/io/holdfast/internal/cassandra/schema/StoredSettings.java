@@ -75,6 +75,7 @@ public final class StoredSettings {
         })
         .thenApply(stored -> {
           check(stored, datacenter);
+          requireMigrated(stored);
           return stored;
         });
   }
@@ -92,6 +93,16 @@ public final class StoredSettings {
     datacenter.ifPresent(name -> all.put(Schema.LOCAL_DATACENTER, name));
     all.putAll(found);
     check(all, datacenter);
+  }
+
+  /** Throws if the keyspace must be migrated first. Follows {@link #checkFound}. */
+  public void requireMigrated(Map<String, String> found) {
+    if (Schema.isOutdated(found)) {
+      throw new IllegalStateException(
+          ("keyspace '%s' has schema version %s, and this version of Holdfast needs %s. Stop all"
+                  + " nodes, and run `holdfast schema migrate --stopped`")
+              .formatted(settings.keyspace(), Schema.versionOf(found), Schema.VERSION));
+    }
   }
 
   private void check(Map<String, String> stored, Optional<String> datacenter) {

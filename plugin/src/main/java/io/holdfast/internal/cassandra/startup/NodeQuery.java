@@ -13,11 +13,9 @@ import com.datastax.oss.driver.internal.core.channel.DriverChannelOptions;
 import com.datastax.oss.driver.internal.core.context.InternalDriverContext;
 import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.async.Stages;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -32,24 +30,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeQuery {
   /** The cells of a row, by the names of their columns. The driver has two types of rows. */
-  public record Cells(
-      Function<String, @Nullable String> strings,
-      Function<String, @Nullable InetAddress> addresses,
-      Function<String, @Nullable Map<String, String>> maps) {
+  public record Cells(Function<String, @Nullable String> strings) {
     /** The string "null" if the cell is empty. */
     public String string(String column) {
       return String.valueOf(strings.apply(column));
     }
 
     static Cells of(Row row) {
-      return new Cells(
-          row::getString,
-          row::getInetAddress,
-          name -> row.getMap(name, String.class, String.class));
+      return new Cells(row::getString);
     }
 
     static Cells of(AdminRow row) {
-      return new Cells(row::getString, row::getInetAddress, row::getMapOfStringToString);
+      return new Cells(row::getString);
     }
   }
 

@@ -49,7 +49,7 @@ public final class ParkedEventsTable {
   private static final TableStatement INSERT =
       DEFINITION.statement(
           "INSERT INTO %s.parked_events (name, instance, stream_id, version, generation,"
-              + " feed_offset, attempts, error, parked_at, part_offset) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"
+              + " feed_offset, attempts, error, parked_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)"
               + " USING TIMESTAMP 1");
   private static final TableStatement DELETE =
       DEFINITION.statement(
@@ -71,11 +71,7 @@ public final class ParkedEventsTable {
     this.statements = statements;
   }
 
-  /**
-   * Stores {@code commonOffset}, which all nodes can parse, as {@code feed_offset}. Below schema
-   * version 8, that form cannot name a part of a split event; {@code part_offset} then does.
-   */
-  public CompletionStage<Void> insert(String name, ParkedRow event, String commonOffset) {
+  public CompletionStage<Void> insert(String name, ParkedRow event) {
     return send(
             "park an event of",
             INSERT,
@@ -84,12 +80,10 @@ public final class ParkedEventsTable {
             event.streamId(),
             event.version(),
             event.generation(),
-            commonOffset,
+            event.offset(),
             event.attempts(),
             event.error(),
-            event.parkedAt(),
-            // A null would be a tombstone.
-            commonOffset.equals(event.offset()) ? "" : event.offset())
+            event.parkedAt())
         .thenApply(stored -> null);
   }
 
@@ -152,7 +146,7 @@ public final class ParkedEventsTable {
   }
 
   private static ParkedRow parked(int instance, Row row) {
-    String partOffset = row.getString("part_offset");
+    String partOffset = row.getString("part_offset"); // Only in rows from before schema version 8.
     return new ParkedRow(
         instance,
         requireNonNull(row.getString("stream_id"), "stream_id"),

@@ -205,23 +205,6 @@ public final class FeedPosition extends FeedOffset {
     return usedEventParts > 0;
   }
 
-  /** The position after all parts of the event that this one is within. */
-  public FeedPosition afterEvent() {
-    return inLogs(store, logPositions, BETWEEN_EVENTS);
-  }
-
-  /**
-   * The position before the event that this one is within. Empty for the first event of a stream,
-   * because that position has no string.
-   */
-  public Optional<FeedPosition> beforeEvent() {
-    LogPositions before = requireNonNull(logPositions).beforeEvent();
-    PositionInRow inRow = before.positionInRow(); // null while the reader scans the streams
-    long sequenceNr =
-        inRow == null ? requireNonNull(before.streams()).sequenceNr() : inRow.sequenceNr();
-    return sequenceNr == 0 ? Optional.empty() : Optional.of(inLogs(store, before, BETWEEN_EVENTS));
-  }
-
   /** The number of delivered parts, if this is a position within an event of the stream; else 0. */
   public int usedParts(String streamId) {
     return ofStream(streamId).usedEventParts;

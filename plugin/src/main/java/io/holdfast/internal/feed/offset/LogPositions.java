@@ -148,7 +148,7 @@ public record LogPositions(
     return before;
   }
 
-  /** The same for decided rows, too, which an earlier release needs after a rollback. */
+  /** The same for decided rows, too, which a reader looks up when it resumes. */
   public LogPositions beforeNamedEntries() {
     return awaiting(
             Stream.concat(awaited.stream(), decided.stream().map(DecidedRow::last)).toList())

@@ -146,7 +146,7 @@ public final class DecidedRows {
   void add(long writerNr, LogRow row, int index) {
     List<LogEntry> entries = row.entries();
     LogEntry entry = entries.get(index);
-    if (entry.isState() || !filter.test(entry) || !logs.storage().allowsEntriesInOffsets()) {
+    if (entry.isState() || !filter.test(entry)) {
       return;
     }
     Decided decided = rowAt(writerNr, row.position());

@@ -98,10 +98,7 @@ public final class StateReads {
       StateFilter filter,
       FeedRange range,
       Function<FeedRange, Source<List<WantedRow>, NotUsed>> logRows) {
-    return Source.lazyCompletionStageSource(() ->
-            states
-                .requireLogged() // Fails if older builds may run, which log no states.
-                .thenCompose(logged -> new Run(filter, range, logRows).changes()))
+    return Source.lazyCompletionStageSource(() -> new Run(filter, range, logRows).changes())
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 

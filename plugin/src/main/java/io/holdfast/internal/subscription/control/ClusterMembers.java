@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.typesafe.config.Config;
-import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.pekko.RemovedMembers;
 import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.handler.OffsetWitnesses;
@@ -164,10 +163,9 @@ final class ClusterMembers implements Members, OffsetWitnesses {
 
   @Override
   public CompletionStage<Boolean> anyRuns(int instance, Set<String> except) {
-    String ofEarlierRelease = PluginActors.pathOfDaemon(namePrefix, instance);
     return anyHasActor(
         reachable().filter(member -> !except.contains(member.address().toString())),
-        List.of(keeperName() + "/" + instance, ofEarlierRelease));
+        List.of(keeperName() + "/" + instance));
   }
 
   /** Whether another node is a witness. {@link #join} makes this node one. */

@@ -366,16 +366,14 @@ public final class InstanceRunner implements InstanceControl {
 
   private void report(Effect.Report report) {
     Instant now = loop.now();
-    CompletionStage<Optional<UUID>> pulseIfIdle =
-        report.isIdle() ? local.node().pulse().id() : completedFuture(Optional.empty());
+    Optional<UUID> pulseIfIdle =
+        report.isIdle() ? Optional.of(local.node().pulse().id()) : Optional.empty();
     CompletionStage<?> logged =
         positions.isPresent() && report.progress().state() == InstanceStatus.State.STOPPED
             ? positions.get().stop()
             : completedFuture(true);
     loop.whenComplete(
-        logged
-            .thenCompose(done -> pulseIfIdle)
-            .thenCompose(pulseId -> storeReport(report, now, pulseId)),
+        logged.thenCompose(done -> storeReport(report, now, pulseIfIdle)),
         (result, failure) -> {
           if (failure != null) {
             endPulse(); // The row may still say that the instance is idle.

@@ -6,9 +6,7 @@ import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +39,8 @@ public final class Pulse {
     this.interval = interval;
   }
 
-  /** The id for the row of an idle instance; empty if some node might not know pulses. */
-  public CompletionStage<Optional<UUID>> id() {
-    return store.hasPulses().thenApply(has -> has ? Optional.of(current()) : Optional.empty());
-  }
-
-  private synchronized UUID current() {
+  /** The id for the row of an idle instance. */
+  public synchronized UUID id() {
     return id;
   }
 

@@ -44,7 +44,7 @@ public record SubscriptionNodes(
     Supplier<UUID> ids,
     String name,
     Duration timeout) {
-  /** A question that nodes of earlier releases never answer gets this time, beside three polls. */
+  /** A question that a node may never answer gets this time, beside three polls. */
   private static final Duration QUESTION_TIME = Duration.ofSeconds(2);
 
   /** The meaning of a running instance's report for a change. */

@@ -268,7 +268,6 @@ class FeedPositionTest {
     assertThat(after.afterPart("a", 0)).hasToString("2:1.7@1.0.5@p1");
     assertThat(last).hasToString("2:1.7@1.0.05@p2");
     assertThat(last.logPositions().orElseThrow().isLastMatch()).isTrue();
-    assertThat(last.beforeEvent().orElseThrow()).hasToString("2:1.7@1.0.4");
   }
 
   @Test

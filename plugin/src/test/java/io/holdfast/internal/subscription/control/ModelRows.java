@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** The subscription's rows, which nodes reach by requests. Each request is atomic. */
 final class ModelRows {
   private static final Set<String> UNTRACED =
-      Set.of("read", "find", "readEach", "progress", "parked", "hasPulses", "beat", "isOwner");
+      Set.of("read", "find", "readEach", "progress", "parked", "beat", "isOwner");
 
   private final World world;
   private final ModelLog log;

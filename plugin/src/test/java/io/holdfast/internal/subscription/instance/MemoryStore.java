@@ -45,9 +45,6 @@ final class MemoryStore {
   private int beats;
   private int readsOfReports;
 
-  /** Whether all nodes know pulses. */
-  boolean hasPulses;
-
   /** Delays the next such operation until the future completes. A failure has no effect. */
   CompletableFuture<Void> delay(Operation operation) {
     CompletableFuture<Void> permission = new CompletableFuture<>();
@@ -176,7 +173,6 @@ final class MemoryStore {
                   case "progress" ->
                       CompletableFuture.failedFuture(
                           new TimeoutException("read " + ++readsOfReports));
-                  case "hasPulses" -> CompletableFuture.completedFuture(hasPulses);
                   case "beat" -> CompletableFuture.completedFuture(++beats);
                   default -> throw new AssertionError("there is one instance: " + method);
                 });

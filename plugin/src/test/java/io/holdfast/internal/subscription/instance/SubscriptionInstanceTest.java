@@ -62,17 +62,7 @@ class SubscriptionInstanceTest {
   }
 
   @Test
-  void reportsInEachHeartbeatInterval() {
-    TestInstance instance = start();
-    assertThat(store.written()).hasSize(1);
-    instance.pass(SECOND.multipliedBy(11));
-    assertThat(store.written()).hasSize(3);
-    assertThat(store.last().at()).isEqualTo("1970-01-01T00:00:10Z");
-  }
-
-  @Test
   void leavesItsReportsToThePulseWhileItIsIdle() {
-    store.hasPulses = true;
     TestInstance instance = start();
     instance.pass(SECOND.multipliedBy(61));
     assertThat(store.written()).hasSize(2);
@@ -87,7 +77,6 @@ class SubscriptionInstanceTest {
 
   @Test
   void noticesItsSuccessorWhileItIsIdle() {
-    store.hasPulses = true;
     TestInstance old = start();
     old.pass(SECOND.multipliedBy(6));
     assertThat(new TestInstance(store, new MemoryFeed()).hasEnded()).isFalse();

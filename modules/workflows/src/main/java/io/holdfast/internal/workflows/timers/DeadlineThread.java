@@ -135,10 +135,9 @@ public final class DeadlineThread {
   }
 
   /** Returns whether a failure has ended the work. In any case, the runner is dropped. */
-  @SuppressWarnings("try") // The resource only has to exist.
   private boolean runAndCleanUp() throws InterruptedException {
     SharedKillSwitch feedEnd = KillSwitches.shared(name);
-    try (var _ = FormerElection.win(system, wheel.store(), name)) {
+    try {
       runWhileHosting(feedEnd);
       return false; // Stopped, or the instance has moved.
     } catch (RuntimeException | Error failure) {
