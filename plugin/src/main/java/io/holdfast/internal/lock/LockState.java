@@ -3,7 +3,6 @@ package io.holdfast.internal.lock;
 
 import static java.util.Objects.requireNonNull;
 
-import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -12,65 +11,34 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stored state of a store's lock.
  *
- * <p>A restore takes several commands, and the store stays locked between them. Its holder is then
- * the command that must end it: {@link #RETURN}, or {@link #cutAt} once that has begun to remove
- * events.
- *
  * @param generation is new each time that a command locks the store; null before the first time
  * @param holder the command that has locked the store; null if it is not locked
  * @param minSchemaVersion nodes whose build supports only earlier versions are kept out
  */
-public record LockState(@Nullable UUID generation, @Nullable String holder, int minSchemaVersion) {
+public record LockState(@Nullable UUID generation, @Nullable Holder holder, int minSchemaVersion) {
   public static final LockState NEVER_LOCKED = new LockState(null, null, 0);
-
-  /** The command that begins a restore. */
-  public static final String PREPARE = "prepare-restore";
-
-  /** The command that ends a restore. */
-  public static final String RETURN = "return-to-service";
-
-  private static final String CUT = RETURN + " --as-of ";
-
-  /** The holder while the events after a time are being removed. */
-  public static String cutAt(Instant time) {
-    return CUT + time;
-  }
-
-  /** What to do about a lock that stays with this holder. */
-  public static String remedy(String holder) {
-    if (holder.equals(RETURN)) {
-      return ("If you are restoring it, load the backup first. Then run `holdfast %s`, as"
-              + " docs/operations/recovery.md describes")
-          .formatted(holder);
-    } else if (holder.startsWith(CUT)) {
-      return ("Only a part of the later events may be removed yet. If that was interrupted, run"
-              + " `holdfast %s` again, or begin anew with `holdfast %s`")
-          .formatted(holder, PREPARE);
-    }
-    return "If that command was interrupted, run `holdfast %s` again, or withdraw it with `holdfast unlock`"
-        .formatted(holder);
-  }
 
   /** Whether the store waits for its return to service. The tool's commands may use it. */
   public boolean awaitsReturn() {
-    return RETURN.equals(holder);
+    return Holder.RETURNING.equals(holder);
   }
 
   /** Whether only some streams may have been cut, so that nobody may use the store. */
   public boolean isCutting() {
-    return holder != null && holder.startsWith(CUT);
+    return holder != null && holder.cut() != null;
   }
 
   /** Whether a command may take the lock from its holder. */
   boolean admits(String command) {
     return isCutting()
-        ? command.equals(RETURN) || command.equals(PREPARE)
-        : holder == null || holder.equals(command) || awaitsReturn();
+        ? command.equals(Holder.RETURN) || command.equals(Holder.PREPARE)
+        : holder == null || holder.command().equals(command) || awaitsReturn();
   }
 
   /** Names the holder and the remedy. The store must be locked. */
   public String describe() {
-    return "is locked by `holdfast %s`. %s".formatted(holder, remedy(requireNonNull(holder)));
+    Holder locker = requireNonNull(holder);
+    return "is locked by `holdfast %s`. %s".formatted(locker.encode(), locker.remedy());
   }
 
   /**

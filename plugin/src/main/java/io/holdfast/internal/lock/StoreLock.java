@@ -54,7 +54,7 @@ public record StoreLock(Storage storage, String keyspace) {
           if (!found.admits(command)) {
             throw refusal(found);
           }
-          String holder = Objects.requireNonNullElse(found.holder(), command);
+          Holder holder = Objects.requireNonNullElse(found.holder(), Holder.of(command));
           // No minimum version: all nodes are shut out, and a restore may bring an older one.
           return new LockState(generation, holder, /* minSchemaVersion= */ 0);
         });
@@ -78,7 +78,7 @@ public record StoreLock(Storage storage, String keyspace) {
    *
    * @param holder null lets nodes start again
    */
-  public void pass(UUID generation, @Nullable String holder) {
+  public void pass(UUID generation, @Nullable Holder holder) {
     change(found ->
         Objects.equals(found.generation(), generation)
             ? new LockState(generation, holder, found.minSchemaVersion())

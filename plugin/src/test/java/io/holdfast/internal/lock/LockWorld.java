@@ -176,10 +176,10 @@ final class LockWorld {
   /** After a death, the operator begins anew. */
   private void restore(StoreLock lock) {
     UUID preparing = newId();
-    lock.lock(LockState.PREPARE, preparing);
+    lock.lock(Holder.PREPARE, preparing);
     isExclusive = true;
     isHalfCut = false;
-    lock.pass(preparing, bug == Bug.PREPARATION_UNLOCKS ? null : LockState.RETURN);
+    lock.pass(preparing, bug == Bug.PREPARATION_UNLOCKS ? null : Holder.RETURNING);
 
     UUID repairing = newId();
     LockState before = lock.lock("repair", repairing);
@@ -188,15 +188,15 @@ final class LockWorld {
     }
 
     UUID returning = newId();
-    lock.lock(LockState.RETURN, returning);
+    lock.lock(Holder.RETURN, returning);
     if (bug != Bug.HIDES_THE_CUT) {
-      lock.pass(returning, LockState.cutAt(Instant.EPOCH));
+      lock.pass(returning, Holder.cutAt(Instant.EPOCH));
     }
     isHalfCut = true;
     settings++;
     pause();
     isHalfCut = false;
-    lock.pass(returning, LockState.RETURN);
+    lock.pass(returning, Holder.RETURNING);
     isExclusive = false;
     lock.pass(returning, null);
   }
@@ -306,7 +306,7 @@ final class LockWorld {
       if (bug == Bug.ANOTHER_COMMAND_BECOMES_THE_HOLDER
           && expected.awaitsReturn()
           && !Objects.equals(expected.generation(), next.generation())) {
-        state = new LockState(next.generation(), "repair", next.minSchemaVersion());
+        state = new LockState(next.generation(), Holder.of("repair"), next.minSchemaVersion());
       }
       return true;
     }

@@ -5,6 +5,7 @@ import io.holdfast.cli.keyspace.AllReplicas;
 import io.holdfast.cli.keyspace.ExclusiveUse;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.lock.Holder;
 import io.holdfast.internal.lock.LockState;
 import java.time.Instant;
 import java.util.List;
@@ -33,13 +34,13 @@ public final class StoppedNodes implements AutoCloseable {
   private final ExclusiveUse store;
   private final Consumer<String> tell;
   private final UUID generation = UUID.randomUUID();
-  private String holder;
+  private Holder holder;
   private boolean isHalfChanged;
   private boolean isRestoring;
 
   private StoppedNodes(ExclusiveUse store, String command, Consumer<String> tell) {
     this.store = store;
-    this.holder = command;
+    this.holder = Holder.of(command);
     this.tell = tell;
   }
 
@@ -85,7 +86,7 @@ public final class StoppedNodes implements AutoCloseable {
     StoppedNodes stopped = new StoppedNodes(store, command, tell);
     try {
       LockState before = store.lock(command, stopped.generation);
-      stopped.holder = Objects.requireNonNullElse(before.holder(), command);
+      stopped.holder = Objects.requireNonNullElse(before.holder(), stopped.holder);
       stopped.isHalfChanged = before.holder() != null;
       stopped.isRestoring = before.awaitsReturn() || before.isCutting();
     } catch (StorageException e) {
@@ -141,8 +142,8 @@ public final class StoppedNodes implements AutoCloseable {
     isRestoring = false;
   }
 
-  /** Stores the next step of a restore as the holder; see {@link LockState}. */
-  public void awaitStep(String step) {
+  /** Stores the next step of a restore as the holder. */
+  public void awaitStep(Holder step) {
     store.pass(generation, step);
     holder = step;
     isRestoring = true;
@@ -171,7 +172,6 @@ public final class StoppedNodes implements AutoCloseable {
 
   private void tellOfLock(String verb) {
     tell.accept(
-        "The store %s locked, so that no node starts. %s."
-            .formatted(verb, LockState.remedy(holder)));
+        "The store %s locked, so that no node starts. %s.".formatted(verb, holder.remedy()));
   }
 }

@@ -20,6 +20,7 @@ import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.DriverCheck;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.lock.Holder;
 import io.holdfast.internal.lock.LockState;
 import io.holdfast.internal.lock.StoreLock;
 import java.util.List;
@@ -215,10 +216,10 @@ public final class ExclusiveUse {
   }
 
   /** See {@link StoreLock#pass}. */
-  public void pass(UUID generation, @Nullable String holder) {
+  public void pass(UUID generation, @Nullable Holder holder) {
     ifLockExists(() -> {
       if (holder != null && state().generation() == null) {
-        var _ = lock.lock(holder, generation); // The command has just created the table.
+        var _ = lock.lock(holder.command(), generation); // The command has created the table.
       }
       lock.pass(generation, holder);
     });

@@ -15,6 +15,7 @@ import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.Consistency;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.lock.Holder;
 import io.holdfast.internal.lock.LockState;
 import io.holdfast.internal.lock.StoreLock;
 import io.holdfast.internal.lock.StoreLock.Registration;
@@ -71,16 +72,20 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
         StoreLockTable.REPLACE_STATE,
         // SET
         next.generation(),
-        next.holder(),
+        encode(next.holder()),
         nullIfZero(next.minSchemaVersion()),
         // WHERE node_id, writer_id
         STATE,
         STATE,
         // IF
         expected.generation(),
-        expected.holder(),
+        encode(expected.holder()),
         nullIfZero(expected.minSchemaVersion()));
     return readLock().equals(next);
+  }
+
+  private static @Nullable String encode(@Nullable Holder holder) {
+    return holder == null ? null : holder.encode();
   }
 
   /** Null stands for "no minimum", so that the condition also holds before the row exists. */

@@ -17,7 +17,7 @@ import io.holdfast.cli.repair.RestoredRepair;
 import io.holdfast.cli.restore.CutRecord.Stage;
 import io.holdfast.cli.verify.Report;
 import io.holdfast.internal.cassandra.schema.Schema;
-import io.holdfast.internal.lock.LockState;
+import io.holdfast.internal.lock.Holder;
 import io.holdfast.internal.reserved.SettingsKeys;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +49,7 @@ import picocli.CommandLine.TypeConversionException;
         "Makes a store usable after a restore, a lost data centre or lost writes: gives it a new id,"
             + " repairs it, resets all subscriptions, and verifies it. Stop all nodes first.")
 public final class ReturnToServiceCommand extends KeyspaceCommand {
-  static final String NAME = LockState.RETURN;
+  static final String NAME = Holder.RETURN;
   private static final int MAX_SHOWN_DOUBTS = 10;
 
   @Option(
@@ -163,7 +163,7 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
             .with(cut.map(changes -> changes.plan().removedEvents()).orElse(0L), saved);
     locked.beginChanges();
     if (cut.isPresent()) {
-      locked.awaitStep(LockState.cutAt(record.orElseThrow().time()));
+      locked.awaitStep(Holder.cutAt(record.orElseThrow().time()));
       removed.store(reads);
     }
     record.ifPresent(it -> it.store(reads));
@@ -171,7 +171,7 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
     String storeId = replaceStoreId(reads);
     cut.ifPresent(changes -> changes.apply(this::tell));
     record.ifPresent(it -> it.at(Stage.REPAIRING).store(reads));
-    locked.awaitStep(NAME);
+    locked.awaitStep(Holder.RETURNING);
 
     // A reader keeps the settings that it has found, with the store's id.
     try (KeyspaceReader renewed = connection().open()) {

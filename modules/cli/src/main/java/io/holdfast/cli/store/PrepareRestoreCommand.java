@@ -7,14 +7,14 @@ import io.holdfast.cli.common.HoldfastCommand;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.keyspace.AllReplicas;
 import io.holdfast.cli.keyspace.RestorePreparation;
-import io.holdfast.internal.lock.LockState;
+import io.holdfast.internal.lock.Holder;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Empties a keyspace, so that a backup can be loaded into it. */
 @Command(
-    name = LockState.PREPARE,
+    name = Holder.PREPARE,
     description =
         "Deletes all data except the subjects' encryption keys, so that a backup can be"
             + " loaded: replaces the tables with empty ones with the same options and new ids."
@@ -34,11 +34,11 @@ public final class PrepareRestoreCommand extends HoldfastCommand {
               .formatted(replicas.keyspace());
       StoppedNodes.confirmAndRun(
           replicas,
-          LockState.PREPARE,
+          Holder.PREPARE,
           () -> confirmation.require(effect, this::tell),
           locked -> {
             preparation.run(this::tell);
-            locked.awaitStep(LockState.RETURN);
+            locked.awaitStep(Holder.RETURNING);
           },
           this::tell);
       print(

@@ -7,7 +7,7 @@ import io.holdfast.cli.common.HoldfastCommand;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.keyspace.AllReplicas;
 import io.holdfast.cli.keyspace.DatacenterSwitch;
-import io.holdfast.internal.lock.LockState;
+import io.holdfast.internal.lock.Holder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +53,7 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
             change.run();
             if (lost && !change.from().equals(change.to())) {
               // New events would reuse the lost ones' versions, and readers would skip them.
-              locked.awaitStep(LockState.RETURN);
+              locked.awaitStep(Holder.RETURNING);
             }
           },
           this::tell);

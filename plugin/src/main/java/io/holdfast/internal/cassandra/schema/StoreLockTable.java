@@ -13,6 +13,7 @@ import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.lock.Holder;
 import io.holdfast.internal.lock.LockState;
 import io.holdfast.internal.lock.NodeAdmission;
 import java.util.Locale;
@@ -87,10 +88,14 @@ public final class StoreLockTable implements NodeAdmission.Storage {
 
   /** The state in the result of {@link #SELECT_STATE}. */
   public static LockState state(@Nullable Row row) {
-    return row == null
-        ? LockState.NEVER_LOCKED
-        : new LockState(
-            row.getUuid("generation"), row.getString("holder"), row.getInt("schema_version"));
+    if (row == null) {
+      return LockState.NEVER_LOCKED;
+    }
+    String holder = row.getString("holder");
+    return new LockState(
+        row.getUuid("generation"),
+        holder == null ? null : Holder.decode(holder),
+        row.getInt("schema_version"));
   }
 
   @Override
