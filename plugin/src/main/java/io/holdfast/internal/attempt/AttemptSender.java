@@ -364,8 +364,7 @@ public final class AttemptSender {
       if (listedTerms != null && isConfirmed(reply)) {
         unresolved.ended(queue.streamId, listedTerms);
       } else if (writes && wasSent && isUnknown) {
-        // Even without a ticket: a node of an earlier release ignores tickets and may store it.
-        unresolved.add(queue.streamId, ticket.orElse(Ticket.FIRST));
+        ticket.ifPresent(used -> unresolved.add(queue.streamId, used));
       }
     }
   }

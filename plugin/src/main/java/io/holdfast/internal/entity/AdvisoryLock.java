@@ -27,8 +27,7 @@ public final class AdvisoryLock {
   private static final int MAX_WAITING = 1_000;
 
   /**
-   * Gives up the lock or the place in its queue. A node of an earlier release reads this from the
-   * network as the query alone, and answers at once.
+   * Gives up the lock or the place in its queue.
    *
    * @param query is answered with the stream as the actor knows it
    * @param owner a random number that names the caller

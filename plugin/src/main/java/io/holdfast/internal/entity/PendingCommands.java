@@ -26,7 +26,7 @@ final class PendingCommands {
 
     /**
      * The header that makes retries safe. {@code null} if an application's actor sent the command
-     * directly, or a node of an earlier release.
+     * directly.
      */
     @Nullable Stamp stamp();
 

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The message with which the event store asks a stream's actor for its version and metadata. The
  * reply also bounds the size of the stream's rows, so that the caller's node can size its reads of
- * the events. A node of an earlier release deserializes only the command, and sends the plain
- * reply. The configuration names this class, so it must not be renamed.
+ * the events. The configuration names this class, so it must not be renamed.
  *
  * @param previewTo may get the probable answer early, at most once, while the actor confirms it.
  *     The caller can then start to read

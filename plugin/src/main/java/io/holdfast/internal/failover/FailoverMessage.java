@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * A message between the {@link FailoverActor}s of two nodes. It is sent only to an actor that is
- * known to exist, so a node of an earlier release never gets one.
+ * known to exist, so a node without failover never gets one.
  */
 sealed interface FailoverMessage {
   /**

@@ -27,11 +27,13 @@ public record LoadedTables(Reads reads, long createdMicros) {
   }
 
   /**
-   * Whether a backup was loaded, and neither a cut nor a writer has followed. A migration may have
-   * followed, so the schema version's write time says nothing.
+   * Whether a backup was loaded, and neither a cut nor a writer has followed. A migration does not
+   * count: it rewrites the schema version, and before the load, it stores the partition size, too.
    */
   public boolean areUnused() {
-    return settingWrittenAt(Schema.PARTITION_SIZE) < createdMicros
+    long idMicros = settingWrittenAt(Schema.STORE_ID);
+    boolean hasLoadedId = idMicros > 0 && idMicros < createdMicros;
+    return (hasLoadedId || settingWrittenAt(Schema.PARTITION_SIZE) < createdMicros)
         && settingWrittenAt(SettingsKeys.RETURN_TO_SERVICE) < createdMicros
         && WriterClock.readAll(reads).stream().allMatch(it -> it.seenMicros() < createdMicros);
   }

@@ -11,6 +11,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.test.OwnThread;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.apache.pekko.actor.ActorRef;
@@ -157,6 +158,22 @@ class UnfinishedRestoreTest {
     assertThat(tool.run("erase", "--yes", "ann").err()).contains("load the backup");
     tool.run("schema", "migrate", "--yes");
     backup.loadWithout();
+    steps.run(ExitCode.FINE, returnToService);
+    assertServes(3);
+  }
+
+  /** As in a new Cassandra cluster, where no lock refuses the migration. */
+  @Test
+  void aMigrationBeforeTheLoadDoesNotHideTheBackup() throws Exception {
+    backup.prepare();
+    run(ExitCode.FINE, "unlock --yes");
+    Path config = steps.folder().resolve("node.conf");
+    Files.writeString(config, "holdfast.cassandra.partition-size = 10");
+    run(ExitCode.FINE, "schema migrate --yes --config " + config);
+    backup.loadWithout();
+
+    assertThat(steps.run(ExitCode.WRONG_USE, steps.returnToService()).err())
+        .contains("was loaded from a backup");
     steps.run(ExitCode.FINE, returnToService);
     assertServes(3);
   }

@@ -205,8 +205,9 @@ class KeptKeyspacesTest {
     String tables = "SELECT table_name FROM system_schema.tables WHERE keyspace_name = '%s'";
     LiveCopy backup = new LiveCopy(CASSANDRA.session(), tool);
     backup.takeTables(execute(tables).stream().map(row -> row.getString(0)).toList()::contains);
-    String[] keepingAll = {"return-to-service", "--yes", "--save-to=" + folder};
-    String[] asOf = {"return-to-service", "-y", "--save-to=" + folder, "--as-of=" + backup.began()};
+    String save = "--save-to=" + folder;
+    // A kept file lacks the write times of heartbeats, so the writers' clocks seem to be wrong.
+    String[] asOf = {"return-to-service", "-y", save, "--as-of=" + backup.began(), "--force"};
     assertDone(migrate(tool));
     try (Application node = start(CASSANDRA.config())) {
       node.append("Order|1", 1);
@@ -225,7 +226,7 @@ class KeptKeyspacesTest {
 
     assertDone(migrate(tool));
     assertStartRefused("holdfast return-to-service");
-    assertRefused(tool.run(keepingAll), "was loaded from a backup");
+    assertRefused(tool.run("return-to-service", "-y", save), "was loaded from a backup");
 
     assertDone(tool.run(asOf));
     try (Application node = start(CASSANDRA.config())) {

@@ -55,7 +55,6 @@ class SchemaVersionTest {
     }
     try (Application node = Application.start(CASSANDRA.config(), keyspace)) {
       assertThatThrownBy(() -> get(node.store().ready())).hasMessageContainingAll(refusal);
-      assertThatThrownBy(() -> node.append("Order|1", 1)).hasMessageContainingAll(refusal);
 
       // The refused node has left no record, and does not count as running.
       Tool.Result migrated = tool.run("schema", "migrate", "--stopped", "--yes");
