@@ -78,6 +78,7 @@ class AttemptSenderTest {
     AttemptSender.Entry entry = open(0);
     Stamp stamp = network.remove().stamp();
     assertThat(entry.close(null, 1)).isEmpty();
+    assertThat(outbox.hasUnresolvedAttempt("s")).isFalse();
 
     entry.returned(Ticket.FIRST);
     assertThat(network).isEmpty();
@@ -113,8 +114,11 @@ class AttemptSenderTest {
 
   @Test
   void anAnswerEndsNoDoubtThatItsAttemptHasNotNamed() {
-    open(0).close(null, 1);
+    AttemptSender.Entry lost = open(0);
+    lost.returned(new Ticket(2, 10, false));
+    lost.close(null, 1);
     AttemptSender.Entry naming = open(1);
+    naming.returned(new Ticket(3, 10, false));
     open(2).close(new StreamReply.Unknown("no quorum"), 1);
     naming.close(new StreamReply.Appended(1, 0), 1);
 

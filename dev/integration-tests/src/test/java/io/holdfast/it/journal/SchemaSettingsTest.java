@@ -13,7 +13,6 @@ import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestConfig;
-import io.holdfast.journal.JournalException;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.File;
@@ -173,9 +172,7 @@ class SchemaSettingsTest {
             List.of(
                 events.currentEventsByPersistenceId("a", 0, 1),
                 states.currentChanges("red", Offset.noOffset()))) {
-          assertThat(
-                  Stages.failure(
-                      query.run(journal.system()), JournalException.class))
+          assertThat(Stages.failure(query.run(journal.system()), RuntimeException.class))
               .hasMessageContainingAll(refusal);
         }
       }

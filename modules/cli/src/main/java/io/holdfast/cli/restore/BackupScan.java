@@ -283,7 +283,9 @@ final class BackupScan {
           .ifPresent(lost -> doubts.add("the table transactions lacks the commit of " + lost));
     }
     if (timeline.of(tables.settingWrittenAt(Schema.PARTITION_SIZE) / 1_000) == Age.LATE) {
-      doubts.add("the store did not exist yet at that time");
+      doubts.add(
+          "the store did not exist yet at that time. If `schema migrate` or a node ran before the"
+              + " load, begin anew with `holdfast prepare-restore`");
     }
   }
 }

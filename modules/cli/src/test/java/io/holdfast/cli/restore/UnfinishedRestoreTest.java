@@ -174,6 +174,10 @@ class UnfinishedRestoreTest {
 
     assertThat(steps.run(ExitCode.WRONG_USE, steps.returnToService()).err())
         .contains("was loaded from a backup");
+    assertThat(steps.run(ExitCode.WRONG_USE, returnToService).err())
+        .contains("ran before the load", "holdfast prepare-restore");
+
+    backup.restoreWithout();
     steps.run(ExitCode.FINE, returnToService);
     assertServes(3);
   }

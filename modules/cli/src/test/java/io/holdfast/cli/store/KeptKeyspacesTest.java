@@ -26,10 +26,12 @@ import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
@@ -201,13 +203,12 @@ class KeptKeyspacesTest {
   @ParameterizedTest
   @ValueSource(strings = {"2-7e87b16.cql", "7-7cf624b5.cql", "9-00a1a07d.cql"})
   void restoresABackupOfAnEarlierVersion(String file) throws Exception {
-    Tool tool = load(file);
+    Tool tool = load(withTimesOfWriters(file).toString());
     String tables = "SELECT table_name FROM system_schema.tables WHERE keyspace_name = '%s'";
     LiveCopy backup = new LiveCopy(CASSANDRA.session(), tool);
     backup.takeTables(execute(tables).stream().map(row -> row.getString(0)).toList()::contains);
     String save = "--save-to=" + folder;
-    // A kept file lacks the write times of heartbeats, so the writers' clocks seem to be wrong.
-    String[] asOf = {"return-to-service", "-y", save, "--as-of=" + backup.began(), "--force"};
+    String[] asOf = {"return-to-service", "-y", save, "--as-of=" + backup.began()};
     assertDone(migrate(tool));
     try (Application node = start(CASSANDRA.config())) {
       node.append("Order|1", 1);
@@ -236,6 +237,18 @@ class KeptKeyspacesTest {
       assertThat(node.append("Order|1", 1)).isEqualTo(14);
     }
     assertDone(tool.run("verify"));
+  }
+
+  /** A cut compares each writer's start with that row's write time, which a kept file lacks. */
+  private Path withTimesOfWriters(String file) throws IOException {
+    Pattern writer =
+        Pattern.compile("(INSERT INTO \\w+\\.writers .*'([^']+Z)', [0-9a-f-]{36}\\));");
+    String timed =
+        writer
+            .matcher(Files.readString(KEPT.resolve(file)))
+            .replaceAll(
+                row -> "$1 USING TIMESTAMP " + Instant.parse(row.group(2)).toEpochMilli() + "000;");
+    return Files.writeString(folder.resolve(file), timed);
   }
 
   private List<String> settings() {
