@@ -200,11 +200,6 @@ public final class FeedPosition extends FeedOffset {
         : inLogs(store, logPositions.awaiting(List.of()), usedEventParts);
   }
 
-  /** Whether this position names a part of an event. A merged one never does. */
-  public boolean isWithinEvent() {
-    return usedEventParts > 0;
-  }
-
   /** The number of delivered parts, if this is a position within an event of the stream; else 0. */
   public int usedParts(String streamId) {
     return ofStream(streamId).usedEventParts;
