@@ -2,7 +2,6 @@
 package io.holdfast.sample.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.console.internal.cloudevents.StreamImporter;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.ConcurrencyException;
@@ -10,6 +9,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.sample.common.Stages;
+import io.holdfast.sample.transfer.StreamImporter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -5,7 +5,6 @@ import io.holdfast.console.internal.http.HttpSettings;
 import io.holdfast.console.internal.http.PageFiles;
 import io.holdfast.console.internal.http.Responder;
 import io.holdfast.console.internal.http.Site;
-import io.holdfast.console.internal.http.StoreApi;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.sample.metrics.NodeMetrics;
 import io.holdfast.sample.orders.OrderExpiry;
@@ -20,7 +19,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.util.ByteString;
 
-/** All routes of a node: those of the module holdfast-console, the orders, and the cluster. */
+/** All routes of a node: those of the store, the orders, and the cluster. */
 public final class Api extends Responder {
   private Api() {}
 

@@ -21,7 +21,6 @@ import io.holdfast.console.internal.cloudevents.CloudEventReader;
 import io.holdfast.console.internal.cloudevents.EventLimits;
 import io.holdfast.console.internal.cloudevents.LogEntry;
 import io.holdfast.console.internal.cloudevents.PayloadTypes;
-import io.holdfast.console.internal.cloudevents.StreamImporter;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
@@ -127,15 +126,9 @@ class StreamImportTest {
 
   private void importAsTheSample(String line) throws Exception {
     var entry = (LogEntry.Event) readAsTheSample(line);
-    StreamImporter.Sender sender =
-        (events, version) ->
-            node.store()
-                .tryAppend(
-                    AppendBatchInput.of(entry.streamId(), events).withExpectedVersion(version));
-    assertThat(
-            get(
-                new StreamImporter(sender, 1, (failure, attempt) -> {})
-                    .appendOrRecognize(entry.event(), 0)))
+    AppendBatchInput batch =
+        AppendBatchInput.of(entry.streamId(), List.of(PayloadTypes.toAppend(entry.event())));
+    assertThat(get(node.store().tryAppend(batch.withExpectedVersion(0))))
         .isInstanceOf(AppendOutcome.Stored.class);
   }
 

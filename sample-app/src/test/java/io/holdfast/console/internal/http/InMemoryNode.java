@@ -3,6 +3,8 @@ package io.holdfast.console.internal.http;
 
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.sample.http.LatestEvents;
+import io.holdfast.sample.transfer.TransferRoutes;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.lang.reflect.Proxy;

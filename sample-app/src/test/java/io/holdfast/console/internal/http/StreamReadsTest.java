@@ -12,6 +12,7 @@ import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.OverloadedException;
+import io.holdfast.sample.http.LatestEvents;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;

@@ -53,7 +53,7 @@ public final class PayloadTypes {
   }
 
   /** The event for an append that keeps its schema version. */
-  static NewEvent<?> toAppend(NewEvent<JsonNode> event) {
+  public static NewEvent<?> toAppend(NewEvent<JsonNode> event) {
     return ImportedJson.declaredBy(event.metadata()).schemaVersion() == 1 || isBinary(event)
         ? event
         : new NewEvent<>(

@@ -55,7 +55,7 @@ public final class Answers {
   }
 
   /** A response with one line for each element, streamed as fast as the client reads. */
-  static HttpResponse lines(Source<ByteString, NotUsed> lines) {
+  public static HttpResponse lines(Source<ByteString, NotUsed> lines) {
     return HttpResponse.create().withEntity(HttpEntities.create(JSON_LINES, lines));
   }
 
@@ -64,7 +64,7 @@ public final class Answers {
    * is found, it has an empty line from time to time. A failure before the first line becomes an
    * error response; later damage becomes {@linkplain #orProblem(Source) the last line}.
    */
-  static CompletionStage<HttpResponse> found(
+  public static CompletionStage<HttpResponse> found(
       ActorSystem<?> system, Source<ByteString, NotUsed> lines) {
     return found(system, lines, EMPTY_LINE);
   }
@@ -83,7 +83,7 @@ public final class Answers {
   }
 
   /** Ends with a line {@code {"problem": …}} at an event that is damaged or unreadable. */
-  static Source<ByteString, NotUsed> orProblem(Source<ByteString, NotUsed> lines) {
+  public static Source<ByteString, NotUsed> orProblem(Source<ByteString, NotUsed> lines) {
     return orProblem(lines, () -> true);
   }
 
@@ -104,7 +104,7 @@ public final class Answers {
    * Waits for the first element, then returns all of them. A failure at the beginning then becomes
    * an error response and does not break off a response that has started.
    */
-  static <T> CompletionStage<Source<T, NotUsed>> begun(
+  public static <T> CompletionStage<Source<T, NotUsed>> begun(
       ActorSystem<?> system, Source<T, NotUsed> elements) {
     return elements
         .prefixAndTail(1)
@@ -119,7 +119,7 @@ public final class Answers {
         left, queue -> Optional.ofNullable(queue.poll()).map(next -> Pair.create(queue, next)));
   }
 
-  static ByteString line(JsonNode json) {
+  public static ByteString line(JsonNode json) {
     return ByteString.fromArrayUnsafe(ApiJson.write(json)).concat(NEW_LINE);
   }
 

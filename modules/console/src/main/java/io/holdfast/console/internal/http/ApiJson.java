@@ -90,7 +90,7 @@ public final class ApiJson {
    *
    * @throws Problem if it is not JSON in UTF-8
    */
-  static JsonNode read(byte[] body) {
+  public static JsonNode read(byte[] body) {
     return read(body, "the body");
   }
 
@@ -152,7 +152,7 @@ public final class ApiJson {
    * @param what names the object in the message
    * @throws Problem if there is another one
    */
-  static void requireOnly(List<String> known, JsonNode object, String what) {
+  public static void requireOnly(List<String> known, JsonNode object, String what) {
     for (Iterator<String> names = object.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       if (!known.contains(name)) {

@@ -30,14 +30,14 @@ public final class AppendPlot {
 
   private record Point(Instant at, double perSecond, double p50Millis, double p99Millis) {}
 
-  AppendPlot(ActorSystem<?> system) {
+  public AppendPlot(ActorSystem<?> system) {
     system
         .scheduler()
         .scheduleAtFixedRate(INTERVAL, INTERVAL, this::point, system.executionContext());
   }
 
   /** Measures an append to one stream, or to several. */
-  <T> CompletionStage<T> measure(CompletionStage<T> append) {
+  public <T> CompletionStage<T> measure(CompletionStage<T> append) {
     long startNanos = System.nanoTime();
     return append.whenComplete((outcome, failure) -> {
       if (outcome instanceof AppendOutcome.Stored || outcome instanceof AppendAllOutcome.Stored) {

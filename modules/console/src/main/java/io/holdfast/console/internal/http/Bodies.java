@@ -34,7 +34,7 @@ public final class Bodies {
   private final HttpSettings settings;
   private final AtomicLong bytesInFlight = new AtomicLong();
 
-  Bodies(ActorSystem<?> system, HttpSettings settings) {
+  public Bodies(ActorSystem<?> system, HttpSettings settings) {
     this.system = system;
     this.settings = settings;
   }
@@ -70,7 +70,7 @@ public final class Bodies {
   }
 
   /** Reads some of a refused body, so that a client that is still sending gets the response. */
-  <T> CompletionStage<T> refuse(HttpRequest request, Problem problem) {
+  public <T> CompletionStage<T> refuse(HttpRequest request, Problem problem) {
     request
         .entity()
         .withSizeLimit(2 * settings.maxBodyBytes())

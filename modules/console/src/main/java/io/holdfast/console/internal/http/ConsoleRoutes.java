@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The routes of the console. Each GET request is answered in an actor system that {@linkplain
  * io.holdfast.internal.cassandra.ReadOnlyUse cannot write}, because even the readers of a service
  * revoke writers and take streams over. Actions use the storage of the service. So do the reads of
- * subjects' keys, whose shared cache makes an erasure take effect here, too. The routes of {@link
- * StoreApi} that append, or whose responses have no limit, are left out.
+ * subjects' keys, whose shared cache makes an erasure take effect here, too. The routes of the
+ * sample that append, or whose responses have no limit, are left out.
  */
 final class ConsoleRoutes extends Responder {
   private final ActorSystem<?> system;
@@ -53,11 +53,11 @@ final class ConsoleRoutes extends Responder {
     FeedParts feed = new FeedParts(reading, store, settings.http().searchTime());
     Route streams =
         concat(
-            new StreamList(reading, storePath, id -> false).route(),
+            new StreamList(reading, store, id -> false).route(),
             new StreamRoutes(reading, store, bodies, new AppendPlot(reading)).route(),
             new LifecycleRoutes(store, bodies).route());
     return concat(
-        new StoreRoute(reading, storePath).route(),
+        new StoreRoute(reading, store).route(),
         new RecentStreams(feed).route(),
         new RelatedEvents(store, feed).route(),
         new SearchRoute(store).route(),

@@ -69,7 +69,7 @@ public final class EventJson {
   }
 
   /** The outcome for the events of one stream. */
-  static ObjectNode stored(String streamId, AppendOutcome.Stored stored) {
+  public static ObjectNode stored(String streamId, AppendOutcome.Stored stored) {
     ObjectNode json = ApiJson.MAPPER.createObjectNode();
     json.put("streamId", streamId);
     json.put("currentVersion", stored.currentVersion());
@@ -98,7 +98,7 @@ public final class EventJson {
    *
    * @throws Problem if it is something else
    */
-  static List<NewEvent<JsonNode>> read(JsonNode body) {
+  public static List<NewEvent<JsonNode>> read(JsonNode body) {
     if (body instanceof ArrayNode array) {
       List<NewEvent<JsonNode>> events = new ArrayList<>();
       for (JsonNode element : array) {

@@ -26,7 +26,7 @@ public final class EventStreams {
   private final int maxOfClient;
   private final Set<Open> open = new LinkedHashSet<>();
 
-  EventStreams(HttpSettings settings) {
+  public EventStreams(HttpSettings settings) {
     this.max = settings.maxEventStreams();
     this.maxOfClient = settings.maxEventStreamsPerClient();
   }

@@ -109,12 +109,12 @@ public final class Failures {
         .with("limit", limit);
   }
 
-  static Problem slowBody(String detail) {
+  public static Problem slowBody(String detail) {
     return Problem.rejected(408, "slow-body", detail);
   }
 
   /** The problem of a body with an unsupported type or encoding. */
-  static Problem unsupported(String detail, String value) {
+  public static Problem unsupported(String detail, String value) {
     return Problem.rejected(415, "unsupported-media-type", detail).with("value", value);
   }
 
@@ -191,7 +191,7 @@ public final class Failures {
   }
 
   /** The stream that does not fit, and its versions. */
-  static ObjectNode versions(ConcurrencyException failure) {
+  public static ObjectNode versions(ConcurrencyException failure) {
     ObjectNode json =
         ApiJson.MAPPER
             .createObjectNode()

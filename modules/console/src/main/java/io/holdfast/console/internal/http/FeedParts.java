@@ -26,7 +26,7 @@ import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** Reads parts of the feed at a limited cost. Thread-safe. */
-final class FeedParts {
+public final class FeedParts {
   /** The stream that a failure names if a writer log is damaged, which no filter avoids. */
   private static final String DAMAGED_LOG = "*";
 
@@ -37,7 +37,7 @@ final class FeedParts {
   /**
    * @param maxTime how long one read may take
    */
-  FeedParts(ActorSystem<?> system, EventStore store, Duration maxTime) {
+  public FeedParts(ActorSystem<?> system, EventStore store, Duration maxTime) {
     this.system = system;
     this.store = store;
     this.maxTime = maxTime;
@@ -49,13 +49,13 @@ final class FeedParts {
    * @param end the time of the end; {@link Instant#MAX} for the end of the feed
    * @param isAfter recognizes the first event after the end
    */
-  record Range(FeedFilter filter, Instant end, Predicate<StreamDomainEvent<?>> isAfter) {
+  public record Range(FeedFilter filter, Instant end, Predicate<StreamDomainEvent<?>> isAfter) {
     /** All events until now. */
     static Range all() {
       return untilNow(FeedFilter.all());
     }
 
-    static Range untilNow(FeedFilter filter) {
+    public static Range untilNow(FeedFilter filter) {
       return new Range(filter, Instant.MAX, event -> false);
     }
   }
@@ -67,7 +67,7 @@ final class FeedParts {
    * @param offset the place after them
    * @param isEnd whether there are no more events. It is false after a timeout
    */
-  record Part(int events, FeedOffset offset, boolean isEnd) {}
+  public record Part(int events, FeedOffset offset, boolean isEnd) {}
 
   private sealed interface Item {}
 
@@ -84,7 +84,7 @@ final class FeedParts {
    * @param unreadable gets the events that cannot be read. The read continues after them
    * @return fails if not a single event can be read in time, although there may be some
    */
-  CompletionStage<Part> read(
+  public CompletionStage<Part> read(
       Range range,
       FeedOffset from,
       int maxEvents,
@@ -121,7 +121,7 @@ final class FeedParts {
   }
 
   /** The problem of a read that did not get far enough for an answer. */
-  Problem tooSlow() {
+  public Problem tooSlow() {
     return Problem.of(
             503,
             "unavailable",
@@ -175,12 +175,12 @@ final class FeedParts {
    *
    * @return a time; empty for the beginning of the feed
    */
-  CompletionStage<Optional<Instant>> findLast(Range range, int events) {
+  public CompletionStage<Optional<Instant>> findLast(Range range, int events) {
     return store.findLatest(range.filter(), range.end(), events);
   }
 
   /** The offset of a result of {@link #findLast}. */
-  static FeedOffset offset(Optional<Instant> begin) {
+  public static FeedOffset offset(Optional<Instant> begin) {
     return begin.map(FeedOffset::since).orElse(FeedOffset.beginning());
   }
 }

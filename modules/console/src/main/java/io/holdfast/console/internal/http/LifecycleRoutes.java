@@ -21,7 +21,7 @@ import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Which events a stream keeps: truncates, deletes, closes and limits streams. */
-final class LifecycleRoutes extends Responder {
+public final class LifecycleRoutes extends Responder {
   private static final String BEFORE_VERSION = "beforeVersion";
   private static final String MAX_COUNT = "maxCount";
   private static final String MAX_AGE_MILLIS = "maxAgeMillis";
@@ -29,7 +29,7 @@ final class LifecycleRoutes extends Responder {
   private final EventStore store;
   private final Bodies bodies;
 
-  LifecycleRoutes(EventStore store, Bodies bodies) {
+  public LifecycleRoutes(EventStore store, Bodies bodies) {
     this.store = store;
     this.bodies = bodies;
   }

@@ -32,7 +32,7 @@ import org.apache.pekko.util.ByteString;
 import scala.PartialFunction;
 
 /** Subscriptions to one stream and to the feed of all streams, as server-sent events. */
-final class LiveRoutes extends Responder {
+public final class LiveRoutes extends Responder {
   /** A comment, which clients do not treat as an event. */
   private static final Pieces.Heartbeat HEARTBEAT =
       new Pieces.Heartbeat(Duration.ofSeconds(15), ByteString.fromString(":\n\n"));
@@ -52,7 +52,7 @@ final class LiveRoutes extends Responder {
   private final EventStore store;
   private final EventStreams open;
 
-  LiveRoutes(EventStore store, EventStreams open) {
+  public LiveRoutes(EventStore store, EventStreams open) {
     this.store = store;
     this.open = open;
   }
@@ -146,7 +146,7 @@ final class LiveRoutes extends Responder {
     }
   }
 
-  static FeedFilter filter(Parameters parameters) {
+  public static FeedFilter filter(Parameters parameters) {
     FeedFilter filter = FeedFilter.all();
     if (!parameters.text("category").isEmpty()) {
       filter = filter.category(parameters.text("category"));

@@ -99,7 +99,7 @@ public final class Parameters {
         .with("value", text(name));
   }
 
-  boolean flag(String name) {
+  public boolean flag(String name) {
     String value = text(name);
     if (!value.isEmpty() && !value.equals("true") && !value.equals("false")) {
       throw Problem.badRequest("%s is neither true nor false".formatted(name)).with("value", value);

@@ -43,7 +43,7 @@ public final class Preconditions {
    *
    * @throws Problem if a member cannot be understood
    */
-  static ExpectedVersion expectedVersion(JsonNode stream) {
+  public static ExpectedVersion expectedVersion(JsonNode stream) {
     return orNoneMatching(
         expectedVersion(header(stream, "ifMatch"), header(stream, "ifNoneMatch")), stream);
   }

@@ -97,7 +97,7 @@ public final class Problem extends RuntimeException {
     return new Problem(status, fields, String.valueOf(getMessage()), seconds);
   }
 
-  int status() {
+  public int status() {
     return status;
   }
 
@@ -110,7 +110,7 @@ public final class Problem extends RuntimeException {
     return response.entity().getContentType().equals(CONTENT_TYPE);
   }
 
-  HttpResponse response() {
+  public HttpResponse response() {
     HttpResponse response =
         HttpResponse.create()
             .withStatus(status)
@@ -124,7 +124,7 @@ public final class Problem extends RuntimeException {
   }
 
   /** Replaces lone halves of surrogate pairs, which cannot be sent, with question marks. */
-  static String encodable(String text) {
+  public static String encodable(String text) {
     return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
   }
 }

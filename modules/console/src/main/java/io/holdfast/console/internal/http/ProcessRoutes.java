@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** The process managers of a keyspace, their next deadlines, and single processes. */
-final class ProcessRoutes extends Responder {
+public final class ProcessRoutes extends Responder {
   private static final int PAGE = 50;
   private static final int MAX_SKIPPED = 1_000;
 
@@ -37,6 +38,16 @@ final class ProcessRoutes extends Responder {
     this.subscriptions = subscriptions;
     this.running = running;
     this.showsStates = showsStates;
+  }
+
+  /** The routes for the managers of a node. They show no state of a process. */
+  public static ProcessRoutes withoutStates(
+      ActorSystem<?> system, EventStore store, Subscriptions subscriptions) {
+    String path = Destination.internalsOf(store).config();
+    EventStore reading =
+        ReadOnlyStore.of(system, path, new ShownPayloads(system, null), /* keysOf= */ null);
+    return new ProcessRoutes(
+        reading, subscriptions, ManagerViews.of(system), /* showsStates= */ false);
   }
 
   /** The routes below {@code /api}. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * asks: first the last few thousand events, then from where the last answer ended. If many events
  * have come since then, it skips to the last few thousand again.
  */
-final class RecentStreams extends Responder {
+public final class RecentStreams extends Responder {
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_LIMIT = 1_000;
   private static final int MAX_CATEGORIES = 50;
@@ -62,7 +62,7 @@ final class RecentStreams extends Responder {
   /** The time of the latest event that was read. */
   private volatile Instant readTo = Instant.MIN;
 
-  RecentStreams(FeedParts feed) {
+  public RecentStreams(FeedParts feed) {
     this.feed = feed;
   }
 

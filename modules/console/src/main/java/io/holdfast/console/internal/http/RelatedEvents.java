@@ -25,7 +25,7 @@ import org.apache.pekko.http.javadsl.server.Route;
  * of them, so a {@link ConversationSearch} looks for them. A request that names a place in the
  * feed, or an id without a time, reads a limited part of the feed instead.
  */
-final class RelatedEvents extends Responder {
+public final class RelatedEvents extends Responder {
   private static final int MAX_SEARCHED = 20_000;
   private static final int LATEST = 2_000;
   private static final Duration BEFORE = Duration.ofMinutes(10);
@@ -33,7 +33,7 @@ final class RelatedEvents extends Responder {
   private final EventStore store;
   private final FeedParts feed;
 
-  RelatedEvents(EventStore store, FeedParts feed) {
+  public RelatedEvents(EventStore store, FeedParts feed) {
     this.store = store;
     this.feed = feed;
   }

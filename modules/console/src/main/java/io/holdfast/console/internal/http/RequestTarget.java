@@ -10,7 +10,7 @@ import java.nio.charset.CharacterCodingException;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /** Checks the text of a request's path and query, which Pekko HTTP decodes leniently. */
-final class RequestTarget {
+public final class RequestTarget {
   private RequestTarget() {}
 
   /**
@@ -28,7 +28,7 @@ final class RequestTarget {
   }
 
   /** Whether the API creates no such stream. {@code .} and {@code ..} are steps between folders. */
-  static boolean isRefusedId(String streamId) {
+  public static boolean isRefusedId(String streamId) {
     return hasControlCharacter(streamId) || streamId.equals(".") || streamId.equals("..");
   }
 

@@ -26,7 +26,7 @@ public abstract class Responder extends AllDirectives {
   }
 
   /** Answers {@code HEAD} like {@code GET}. Pekko HTTP sends no body then. */
-  final Route headAsGet(Route route) {
+  protected final Route headAsGet(Route route) {
     return mapRequest(
         request ->
             request.method().equals(HttpMethods.HEAD)

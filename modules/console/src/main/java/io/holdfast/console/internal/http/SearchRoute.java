@@ -16,7 +16,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** One page of an {@link EventSearch} per request. */
-final class SearchRoute extends Responder {
+public final class SearchRoute extends Responder {
   /**
    * Later events of a page come without payloads, which may be much larger than they are stored.
    */
@@ -31,7 +31,7 @@ final class SearchRoute extends Responder {
 
   private final EventStore store;
 
-  SearchRoute(EventStore store) {
+  public SearchRoute(EventStore store) {
     this.store = store;
   }
 

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.eventstore.Destination;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Names the keyspace and the Cassandra cluster of a store. */
-final class StoreRoute extends Responder {
+public final class StoreRoute extends Responder {
   private final CassandraStorage storage;
 
-  StoreRoute(ActorSystem<?> system, String store) {
-    this.storage = CassandraStorage.of(system, store);
+  public StoreRoute(ActorSystem<?> system, EventStore store) {
+    this.storage = CassandraStorage.of(system, Destination.internalsOf(store).config());
   }
 
   /** The route {@code /api/store}. */

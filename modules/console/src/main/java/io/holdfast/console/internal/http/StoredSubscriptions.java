@@ -99,8 +99,8 @@ final class StoredSubscriptions implements Subscriptions {
   }
 
   @Override
-  public CompletionStage<List<ParkedEvent>> parked(String name, ParkedChoice which) {
-    return operations.parked(name, which);
+  public CompletionStage<List<ParkedEvent>> parked(String name, Choice which) {
+    return operations.parked(name, which.named());
   }
 
   @Override

@@ -3,9 +3,11 @@ package io.holdfast.console.internal.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.query.PersistenceIdListings;
 import io.holdfast.internal.query.QuerySettings;
 import io.holdfast.internal.query.SettledEvents;
@@ -31,7 +33,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * The ids of all streams, page by page, in the order of storage. It avoids the read journal, which
  * would start the journal, and load the classes of the service's event adapters.
  */
-final class StreamList extends Responder {
+public final class StreamList extends Responder {
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_LIMIT = 1_000;
 
@@ -47,14 +49,18 @@ final class StreamList extends Responder {
 
   private final Predicate<String> isInternal;
 
-  StreamList(ActorSystem<?> system) {
+  public StreamList(ActorSystem<?> system) {
     this(system, Section.DEFAULT_STORE, id -> false);
   }
 
   /**
    * @param isInternal recognizes the ids, and prefixes, of streams that an export leaves out
    */
-  StreamList(ActorSystem<?> system, String store, Predicate<String> isInternal) {
+  public StreamList(ActorSystem<?> system, EventStore store, Predicate<String> isInternal) {
+    this(system, Destination.internalsOf(store).config(), isInternal);
+  }
+
+  private StreamList(ActorSystem<?> system, String store, Predicate<String> isInternal) {
     this.isInternal = isInternal;
     this.system = system;
     CassandraStorage storage = CassandraStorage.of(system, store);
@@ -108,7 +114,7 @@ final class StreamList extends Responder {
    * All streams whose ids begin with the prefix. Internal ones count only if the prefix names their
    * type, because an import of them would repeat their effects.
    */
-  Source<String, NotUsed> all(String prefix) {
+  public Source<String, NotUsed> all(String prefix) {
     return ids.current(Optional.empty())
         .filter(id -> id.startsWith(prefix) && (isInternal.test(prefix) || !isInternal.test(id)));
   }

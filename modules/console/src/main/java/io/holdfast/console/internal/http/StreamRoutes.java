@@ -35,7 +35,7 @@ public final class StreamRoutes extends Responder {
   private final Bodies bodies;
   private final AppendPlot plot;
 
-  StreamRoutes(ActorSystem<?> system, EventStore store, Bodies bodies, AppendPlot plot) {
+  public StreamRoutes(ActorSystem<?> system, EventStore store, Bodies bodies, AppendPlot plot) {
     this.system = system;
     this.store = store;
     this.bodies = bodies;
@@ -65,7 +65,7 @@ public final class StreamRoutes extends Responder {
   }
 
   /** {@code HEAD} of a stream, which tells whether it exists. */
-  Route existence() {
+  public Route existence() {
     return path(PathMatchers.segment(), id -> head(() -> answer(request -> head(id, request))));
   }
 

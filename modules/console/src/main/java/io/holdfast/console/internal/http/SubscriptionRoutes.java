@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Durable subscriptions: their status, their parked events, and the actions, which are logged. */
-final class SubscriptionRoutes extends Responder {
+public final class SubscriptionRoutes extends Responder {
   private static final Logger ACTIONS = LoggerFactory.getLogger("io.holdfast.console.actions");
   static final int MAX_PARKED = 1_000;
 
@@ -35,7 +35,7 @@ final class SubscriptionRoutes extends Responder {
   private final Subscriptions subscriptions;
   private final Bodies bodies;
 
-  SubscriptionRoutes(Subscriptions subscriptions, Bodies bodies) {
+  public SubscriptionRoutes(Subscriptions subscriptions, Bodies bodies) {
     this.subscriptions = subscriptions;
     this.bodies = bodies;
   }
@@ -116,11 +116,11 @@ final class SubscriptionRoutes extends Responder {
         });
   }
 
-  static String withoutClass(String error) {
+  public static String withoutClass(String error) {
     return CLASS.matcher(error).replaceFirst("");
   }
 
-  static FeedOffset offset(JsonNode body) {
+  public static FeedOffset offset(JsonNode body) {
     String from = body.path("from").textValue();
     if (from == null || from.isEmpty()) {
       throw Problem.badRequest(
@@ -168,7 +168,8 @@ final class SubscriptionRoutes extends Responder {
   }
 
   private CompletionStage<List<ParkedEvent>> chosen(String name, JsonNode body) {
-    return subscriptions.parked(name, ParkedChoice.of(List.copyOf(positions(body.path("events")))));
+    ParkedChoice named = ParkedChoice.of(List.copyOf(positions(body.path("events"))));
+    return subscriptions.parked(name, new Subscriptions.Choice(named));
   }
 
   private static Set<ParkedChoice.Event> positions(JsonNode events) {

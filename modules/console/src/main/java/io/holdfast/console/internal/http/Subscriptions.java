@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /** The subscriptions that {@link SubscriptionRoutes} serves. */
-interface Subscriptions {
+public interface Subscriptions {
   CompletionStage<List<String>> names();
 
   /** The status of each. */
@@ -25,7 +25,7 @@ interface Subscriptions {
 
   CompletionStage<Listing> firstParked(String name);
 
-  CompletionStage<List<ParkedEvent>> parked(String name, ParkedChoice which);
+  CompletionStage<List<ParkedEvent>> parked(String name, Choice which);
 
   CompletionStage<ReplayedEvents> replay(String name, List<ParkedEvent> events);
 
@@ -34,6 +34,13 @@ interface Subscriptions {
 
   /** The changes of a whole subscription. */
   List<Change> changes();
+
+  /** The parked events that a request names. */
+  record Choice(ParkedChoice named) {
+    public List<ParkedEvent> among(List<ParkedEvent> parked) {
+      return named.among(parked);
+    }
+  }
 
   /**
    * An action, at this path below its subscription.

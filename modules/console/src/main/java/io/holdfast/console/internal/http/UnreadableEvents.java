@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** The events that a list leaves out: the first one of each stream, with its cause. Thread-safe. */
-final class UnreadableEvents {
+public final class UnreadableEvents {
   private static final int MAX_STREAMS = 100;
 
   private final Map<String, Unreadable> byStream = new LinkedHashMap<>();
@@ -28,7 +28,7 @@ final class UnreadableEvents {
     byStream.clear();
   }
 
-  synchronized ArrayNode json() {
+  public synchronized ArrayNode json() {
     ArrayNode json = ApiJson.MAPPER.createArrayNode();
     for (Unreadable event : byStream.values()) {
       json.addObject()

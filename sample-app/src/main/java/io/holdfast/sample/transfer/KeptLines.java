@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.transfer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.console.internal.cloudevents.EventLimits;
 import io.holdfast.console.internal.cloudevents.LogEntry;
 import io.holdfast.console.internal.cloudevents.Place;
+import io.holdfast.console.internal.http.Problem;
 import io.holdfast.eventstore.NewEvent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

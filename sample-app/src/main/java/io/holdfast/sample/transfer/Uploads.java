@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.transfer;
 
 import io.holdfast.console.internal.common.TemporaryFile;
+import io.holdfast.console.internal.http.HttpSettings;
+import io.holdfast.console.internal.http.Problem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.http;
 
+import io.holdfast.console.internal.http.Bodies;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.RequestTarget;
+import io.holdfast.console.internal.http.Responder;
 import io.holdfast.eventstore.EventStore;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.server.PathMatchers;

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.transfer;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.http.ApiJson;
+import io.holdfast.console.internal.http.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.transfer;
 
 import io.holdfast.console.internal.cloudevents.CloudEventReader;
 import io.holdfast.console.internal.cloudevents.EventLimits;
 import io.holdfast.console.internal.cloudevents.PayloadTypes;
+import io.holdfast.console.internal.http.Answers;
+import io.holdfast.console.internal.http.ApiJson;
+import io.holdfast.console.internal.http.AppendPlot;
+import io.holdfast.console.internal.http.Bodies;
+import io.holdfast.console.internal.http.Failures;
+import io.holdfast.console.internal.http.HttpSettings;
+import io.holdfast.console.internal.http.Parameters;
+import io.holdfast.console.internal.http.Preconditions;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.RequestTarget;
+import io.holdfast.console.internal.http.Responder;
+import io.holdfast.console.internal.http.StreamList;
+import io.holdfast.console.internal.http.StreamRoutes;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventStore;
 import java.util.List;
@@ -30,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Import and export of CloudEvents. An import receives the whole log, checks it, and then appends
  * it. It counts towards the limit of imports only after the first step, which the client can delay.
  */
-final class TransferRoutes extends Responder {
+public final class TransferRoutes extends Responder {
   /** None of these is a type that another site can make a browser send without asking. */
   private static final List<String> MEDIA_TYPES =
       List.of(
@@ -57,7 +70,7 @@ final class TransferRoutes extends Responder {
   private final Uploads uploads;
   private final Semaphore imports = new Semaphore(MAX_IMPORTS);
 
-  TransferRoutes(
+  public TransferRoutes(
       ActorSystem<?> system,
       EventStore store,
       Bodies bodies,

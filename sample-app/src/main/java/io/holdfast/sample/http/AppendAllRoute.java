@@ -1,9 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.http.Answers;
+import io.holdfast.console.internal.http.ApiJson;
+import io.holdfast.console.internal.http.AppendPlot;
+import io.holdfast.console.internal.http.Bodies;
+import io.holdfast.console.internal.http.EventJson;
+import io.holdfast.console.internal.http.Failures;
+import io.holdfast.console.internal.http.Preconditions;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.RequestTarget;
+import io.holdfast.console.internal.http.Responder;
 import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendOutcome;

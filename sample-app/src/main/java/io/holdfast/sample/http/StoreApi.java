@@ -1,20 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.http;
 
+import io.holdfast.console.internal.http.AppendPlot;
+import io.holdfast.console.internal.http.Bodies;
+import io.holdfast.console.internal.http.EventStreams;
+import io.holdfast.console.internal.http.FeedParts;
+import io.holdfast.console.internal.http.HttpSettings;
+import io.holdfast.console.internal.http.LifecycleRoutes;
+import io.holdfast.console.internal.http.LiveRoutes;
+import io.holdfast.console.internal.http.ProcessRoutes;
+import io.holdfast.console.internal.http.RecentStreams;
+import io.holdfast.console.internal.http.RelatedEvents;
+import io.holdfast.console.internal.http.Responder;
+import io.holdfast.console.internal.http.SearchRoute;
+import io.holdfast.console.internal.http.StoreRoute;
+import io.holdfast.console.internal.http.StreamList;
+import io.holdfast.console.internal.http.StreamRoutes;
+import io.holdfast.console.internal.http.SubscriptionRoutes;
+import io.holdfast.console.internal.http.Subscriptions;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.internal.eventstore.Destination;
-import io.holdfast.internal.eventstore.ManagerViews;
-import io.holdfast.internal.eventstore.ReadOnlyStore;
+import io.holdfast.sample.transfer.TransferRoutes;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/**
- * The whole API of an event store with JSON payloads, with appends and imports. The sample
- * application serves it.
- */
+/** The whole API of an event store with JSON payloads, with appends and imports. */
 public final class StoreApi extends Responder {
   public final Bodies bodies;
   public final AppendPlot plot;
@@ -44,8 +56,7 @@ public final class StoreApi extends Responder {
    */
   public Route route(List<DurableSubscription> started, Predicate<String> isInternal, Route more) {
     StreamRoutes streams = new StreamRoutes(system, store, bodies, plot);
-    String storePath = Destination.internalsOf(store).config();
-    StreamList list = new StreamList(system, storePath, isInternal);
+    StreamList list = new StreamList(system, store, isInternal);
     FeedParts feed = new FeedParts(system, store, settings.searchTime());
     Subscriptions own = new StartedSubscriptions(system, started);
     SubscriptionRoutes subscriptions = new SubscriptionRoutes(own, bodies);
@@ -59,21 +70,12 @@ public final class StoreApi extends Responder {
         concat(
             newIds.route(),
             new LiveRoutes(store, eventStreams).route(),
-            new StoreRoute(system, storePath).route(),
+            new StoreRoute(system, store).route(),
             new RecentStreams(feed).route(),
             new LatestEvents(feed).route(),
             new RelatedEvents(store, feed).route(),
             new SearchRoute(store).route(),
-            new ProcessRoutes(
-                    ReadOnlyStore.of(
-                        system,
-                        storePath,
-                        new ShownPayloads(system, null),
-                        /* keysOf= */ null),
-                    own,
-                    ManagerViews.of(system),
-                    /* showsStates= */ false)
-                .route(),
+            ProcessRoutes.withoutStates(system, store, own).route(),
             new TransferRoutes(system, store, bodies, list, plot, settings).route(),
             pathPrefix("streams", () -> ofStreams),
             pathPrefix("subscriptions", subscriptions::route),

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.cloudevents;
+package io.holdfast.sample.transfer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.console.internal.cloudevents.PayloadTypes;
+import io.holdfast.console.internal.cloudevents.Reimport;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.DamagedDataException;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.internal.async.Clocks;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -67,9 +68,10 @@ public record StreamImporter(
           if (number < MAX_ATTEMPTS
               && outcome.failure().filter(StreamImporter::isTemporary).isPresent()) {
             onRetry.accept(outcome.failure().orElseThrow(), number);
-            return Clocks.system()
-                .pause(Duration.ofMillis(Math.min(maxBackoffMillis, BASE_BACKOFF_MILLIS << number)))
-                .thenCompose(now -> attempt(events, version, number + 1));
+            long millis = Math.min(maxBackoffMillis, BASE_BACKOFF_MILLIS << number);
+            return CompletableFuture.runAsync(
+                    () -> {}, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS))
+                .thenCompose(due -> attempt(events, version, number + 1));
           }
           return CompletableFuture.completedFuture(outcome);
         });

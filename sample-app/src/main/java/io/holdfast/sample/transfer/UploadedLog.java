@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.transfer;
 
 import io.holdfast.console.internal.cloudevents.CloudEventReader;
 import io.holdfast.console.internal.cloudevents.LogEntry;
-import io.holdfast.console.internal.cloudevents.Tally;
 import io.holdfast.console.internal.cloudevents.UnreadableLogException;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.RequestTarget;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.cloudevents;
+package io.holdfast.sample.transfer;
+
+import io.holdfast.console.internal.cloudevents.LogEntry;
 
 /** Counts the entries of a log, and tells when reading on is a waste of time. Not thread-safe. */
 public final class Tally {

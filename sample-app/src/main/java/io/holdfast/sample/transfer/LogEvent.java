@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.transfer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.console.internal.cloudevents.Place;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.console.internal.cloudevents.EventLimits;
 import io.holdfast.console.internal.cloudevents.LogEntry;
 import io.holdfast.console.internal.cloudevents.Place;
+import io.holdfast.console.internal.http.AppendPlot;
+import io.holdfast.console.internal.http.Problem;
 import io.holdfast.eventstore.EventStore;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

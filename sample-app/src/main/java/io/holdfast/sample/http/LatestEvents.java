@@ -1,9 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.http.Answers;
+import io.holdfast.console.internal.http.ApiJson;
+import io.holdfast.console.internal.http.EventJson;
+import io.holdfast.console.internal.http.FeedParts;
 import io.holdfast.console.internal.http.FeedParts.Range;
+import io.holdfast.console.internal.http.LiveRoutes;
+import io.holdfast.console.internal.http.Parameters;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.Responder;
+import io.holdfast.console.internal.http.UnreadableEvents;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.feed.FeedFilter;
 import java.time.DateTimeException;
@@ -21,7 +30,7 @@ import org.apache.pekko.http.javadsl.server.Route;
  * The feed backwards, page by page: the latest events of all streams, then earlier ones. The feed
  * can be read forwards only. So each page reads the events before a place, and keeps the last.
  */
-final class LatestEvents extends Responder {
+public final class LatestEvents extends Responder {
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_LIMIT = 1_000;
   private static final int MAX_READ = 100_000;
@@ -32,7 +41,7 @@ final class LatestEvents extends Responder {
 
   private final FeedParts feed;
 
-  LatestEvents(FeedParts feed) {
+  public LatestEvents(FeedParts feed) {
     this.feed = feed;
   }
 

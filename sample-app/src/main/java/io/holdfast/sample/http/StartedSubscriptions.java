@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.http;
 
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.http.ApiJson;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.SubscriptionRoutes;
+import io.holdfast.console.internal.http.Subscriptions;
 import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.eventstore.subscription.SubscriptionStatus;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscription.operations.ParkedChoice;
 import io.holdfast.internal.subscriptionstore.ParkedRows.Listing;
 import java.time.Duration;
 import java.util.HashMap;
@@ -97,7 +100,7 @@ final class StartedSubscriptions implements Subscriptions {
   }
 
   @Override
-  public CompletionStage<List<ParkedEvent>> parked(String name, ParkedChoice which) {
+  public CompletionStage<List<ParkedEvent>> parked(String name, Choice which) {
     return find(name).parked().thenApply(which::among);
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.transfer;
 
+import io.holdfast.console.internal.http.Failures;
 import java.time.Duration;
 import java.util.Locale;
 import org.apache.pekko.stream.Attributes;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,7 +9,8 @@ import com.typesafe.config.ConfigFactory;
 import io.holdfast.console.internal.cloudevents.EventLimits;
 import io.holdfast.console.internal.cloudevents.LogEntry;
 import io.holdfast.console.internal.cloudevents.Logs;
-import io.holdfast.console.internal.http.CloudEventImport.Options;
+import io.holdfast.console.internal.http.ApiJson;
+import io.holdfast.console.internal.http.AppendPlot;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.CloudEventWriter;
@@ -20,6 +21,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamMetadata;
+import io.holdfast.sample.transfer.CloudEventImport.Options;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.lang.management.ManagementFactory;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +10,8 @@ import io.cloudevents.CloudEvent;
 import io.cloudevents.jackson.JsonFormat;
 import io.holdfast.console.internal.cloudevents.EventLimits;
 import io.holdfast.console.internal.cloudevents.Logs;
+import io.holdfast.console.internal.http.ApiJson;
+import io.holdfast.console.internal.http.AppendPlot;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventMetadata;

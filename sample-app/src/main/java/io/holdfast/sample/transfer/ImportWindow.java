@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.console.internal.http;
+package io.holdfast.sample.transfer;
 
 import io.holdfast.console.internal.cloudevents.Reimport;
-import io.holdfast.console.internal.cloudevents.StreamImporter;
+import io.holdfast.console.internal.http.AppendPlot;
+import io.holdfast.console.internal.http.Failures;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.EventStore;
