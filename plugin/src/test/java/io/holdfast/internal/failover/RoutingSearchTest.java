@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Applies the rule on every node of random clusters with dead nodes, partitions, single broken
- * links and nodes of an earlier release. No shard may be served on two nodes, and the side that the
+ * links and nodes without failover. No shard may be served on two nodes, and the side that the
  * resolver keeps must serve all shards. No route may lead to a node that thinks it is cut off. The
  * model has no time: {@code StandInsTest} in the integration tests covers the changes of routes.
  */
@@ -40,7 +40,7 @@ class RoutingSearchTest {
     NO_AGREEMENT,
     HOMES_ARE_IGNORED,
     EACH_CALLER_STANDS_IN,
-    EARLIER_RELEASES_ARE_IGNORED,
+    NODES_WITHOUT_FAILOVER_ARE_IGNORED,
     CUT_OFF_NODE_GETS_REQUESTS,
     NEVER_STANDS_IN
   }
@@ -120,8 +120,7 @@ class RoutingSearchTest {
 
     Report reportOf(String node, String asker) {
       boolean hidesLoss =
-          bug == Bug.CUT_OFF_NODE_GETS_REQUESTS
-              && reachedBy(asker).containsAll(reachedBy(node));
+          bug == Bug.CUT_OFF_NODE_GETS_REQUESTS && reachedBy(asker).containsAll(reachedBy(node));
       List<String> shards =
           homes.keySet().stream().filter(shard -> node.equals(homes.get(shard))).toList();
       return new Report(
@@ -149,7 +148,7 @@ class RoutingSearchTest {
               known,
               ids().stream().filter(id -> !reached.contains(id)).collect(toSet()),
               ids().stream()
-                  .filter(id -> bug == Bug.EARLIER_RELEASES_ARE_IGNORED || !old.contains(id))
+                  .filter(id -> bug == Bug.NODES_WITHOUT_FAILOVER_ARE_IGNORED || !old.contains(id))
                   .collect(toSet()),
               reports);
       RoutingRule rule = new RoutingRule(resolver, "");

@@ -17,5 +17,6 @@ record UpgradeStep(String inChangelog, String text, String replacement) {
               "holdfast.spring.safe-defaults", "holdfast.spring.safe-defaults=true\n", ""),
           new UpgradeStep("readWholeStream", "readWholeStream(", "readStream("),
           new UpgradeStep("sparingUnhandled()", "        .sparingUnhandled()\n", ""),
-          new UpgradeStep("inStrictOrder()", ".inStrictOrder()", ""));
+          new UpgradeStep("inStrictOrder()", ".inStrictOrder()", ""),
+          new UpgradeStep("readyAfterSetup", "EventStore.readyAfterSetup(store)", "store.ready()"));
 }
