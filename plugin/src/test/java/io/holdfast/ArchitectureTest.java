@@ -312,7 +312,13 @@ class ArchitectureTest {
           .should()
           .beFreeOfCycles()
           .ignoreDependency(
-              api("eventstore"), internal("eventstore", "eventstore.codec", "eventstore.reading", "eventstore.writing", "entity"))
+              api("eventstore"),
+              internal(
+                  "eventstore",
+                  "eventstore.codec",
+                  "eventstore.reading",
+                  "eventstore.writing",
+                  "entity"))
           .ignoreDependency(api("eventstore.protocol"), internal("entity", "attempt"))
           .ignoreDependency(
               api("eventstore.subscription"),

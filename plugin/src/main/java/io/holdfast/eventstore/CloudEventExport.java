@@ -55,7 +55,8 @@ public final class CloudEventExport {
       return lines(wrapper.delegate(), filter);
     }
     EventStore contents =
-        Destination.viewOf(store, new ContentReading(/* withObjects= */ false, /* prefersRedacted= */ false))
+        Destination.viewOf(
+                store, new ContentReading(/* withObjects= */ false, /* prefersRedacted= */ false))
             .orElse(null);
     if (contents == null) {
       return Source.failed(

@@ -76,23 +76,24 @@ final class SimulatedStore {
   }
 
   EventStore view() {
-    return TestProxies.of(store,
-            (proxy, method, arguments) -> {
-              if (method.getName().equals("streams")) {
-                return InvocationHandler.invokeDefault(proxy, method, arguments);
-              } else if (!method.getReturnType().equals(CompletionStage.class)) {
-                return method.invoke(store, arguments);
-              } else if (hasCrashed()) {
-                return failedFuture(new Crash());
-              }
-              if (method.getName().equals("truncateStream") && bug == Bug.TRUNCATES_TOO_FAR) {
-                arguments[1] = (Long) arguments[1] + 1;
-              }
-              arguments[0] = withBug(arguments[0]);
-              CompletionStage<?> result = (CompletionStage<?>) method.invoke(store, arguments);
-              result.thenAccept(this::observe);
-              return hasCrashed() ? failedFuture(new Crash()) : result;
-            });
+    return TestProxies.of(
+        store,
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("streams")) {
+            return InvocationHandler.invokeDefault(proxy, method, arguments);
+          } else if (!method.getReturnType().equals(CompletionStage.class)) {
+            return method.invoke(store, arguments);
+          } else if (hasCrashed()) {
+            return failedFuture(new Crash());
+          }
+          if (method.getName().equals("truncateStream") && bug == Bug.TRUNCATES_TOO_FAR) {
+            arguments[1] = (Long) arguments[1] + 1;
+          }
+          arguments[0] = withBug(arguments[0]);
+          CompletionStage<?> result = (CompletionStage<?>) method.invoke(store, arguments);
+          result.thenAccept(this::observe);
+          return hasCrashed() ? failedFuture(new Crash()) : result;
+        });
   }
 
   private boolean hasCrashed() {

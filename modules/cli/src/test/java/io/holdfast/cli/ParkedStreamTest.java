@@ -59,7 +59,8 @@ class ParkedStreamTest {
           .contains("will run onRefused", "--never-mind");
       tool.run(
           "parked", "drop", "Trips.process", "--stream=Trip|1", "--event=1", "--never-mind", "-y");
-      assertThat(get(SubscriptionProbes.of(trips).discardMeaningOf("Trip|1", 1))).contains(DiscardMeaning.NEVER_MIND);
+      assertThat(get(SubscriptionProbes.of(trips).discardMeaningOf("Trip|1", 1)))
+          .contains(DiscardMeaning.NEVER_MIND);
       await().until(() -> get(trips.parked()).isEmpty());
       assertThat(handled).containsExactly(2L, 3L);
 

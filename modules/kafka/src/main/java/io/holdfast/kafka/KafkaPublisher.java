@@ -184,6 +184,7 @@ public final class KafkaPublisher {
     if (store instanceof TracingEventStore tracing) {
       return viewWithContents(tracing.delegate()).map(tracing::withDelegate);
     }
-    return Destination.viewOf(store, new ContentReading(/* withObjects= */ records.contract() != null, prefersRedacted));
+    return Destination.viewOf(
+        store, new ContentReading(/* withObjects= */ records.contract() != null, prefersRedacted));
   }
 }

@@ -169,7 +169,9 @@ class HoldfastAutoConfigurationTest {
 
           @Override
           public CompletionStage<FeedOffset> findOffset(FeedOffset from) {
-            return from.equals(FeedOffset.now()) ? new CompletableFuture<>() : super.findOffset(from);
+            return from.equals(FeedOffset.now())
+                ? new CompletableFuture<>()
+                : super.findOffset(from);
           }
         };
     application

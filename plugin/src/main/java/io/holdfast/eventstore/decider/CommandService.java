@@ -162,8 +162,7 @@ public final class CommandService<C, S, E> {
       throw new IllegalArgumentException(
           "maxAttempts is %s; a command is decided at least once".formatted(attempts));
     }
-    return new CommandService<>(
-        store, decider, attempts, states, snapshots, queue, streamIds);
+    return new CommandService<>(store, decider, attempts, states, snapshots, queue, streamIds);
   }
 
   /**
@@ -179,13 +178,7 @@ public final class CommandService<C, S, E> {
           "the number of cached states is %s; it is at least 0".formatted(streams));
     }
     return new CommandService<>(
-        store,
-        wholeStream(),
-        maxAttempts,
-        new StateCache<>(streams),
-        snapshots,
-        queue,
-        streamIds);
+        store, wholeStream(), maxAttempts, new StateCache<>(streams), snapshots, queue, streamIds);
   }
 
   /**
@@ -224,13 +217,7 @@ public final class CommandService<C, S, E> {
           "a service without snapshots reads all events anyway; call withSnapshots first");
     }
     return new CommandService<>(
-        store,
-        decider,
-        maxAttempts,
-        states,
-        snapshots.withIdWindow(events),
-        queue,
-        streamIds);
+        store, decider, maxAttempts, states, snapshots.withIdWindow(events), queue, streamIds);
   }
 
   /**
@@ -251,8 +238,7 @@ public final class CommandService<C, S, E> {
    */
   public CommandService<C, S, E> withStore(EventStore view) {
     requireSameStreams(view);
-    return new CommandService<>(
-        view, decider, maxAttempts, states, snapshots, queue, streamIds);
+    return new CommandService<>(view, decider, maxAttempts, states, snapshots, queue, streamIds);
   }
 
   void requireSameStreams(EventStore view) {
@@ -293,8 +279,7 @@ public final class CommandService<C, S, E> {
   public CompletionStage<Decided<S, E>> load(String streamId) {
     Loading<S, E> loading = new Loading<>(wholeStream());
     // Loading ignores its command, so any object will do as one.
-    return new CommandService<>(
-            store, loading, maxAttempts, states, snapshots, queue, streamIds)
+    return new CommandService<>(store, loading, maxAttempts, states, snapshots, queue, streamIds)
         .handle(streamId, loading);
   }
 

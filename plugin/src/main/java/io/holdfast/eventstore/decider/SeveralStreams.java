@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventMetadata;
-import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.eventstore.Destination;
 import java.util.Collections;
 import java.util.HashMap;

@@ -109,7 +109,9 @@ final class SharedAppend {
       List<AppendBatchInput> all = new ArrayList<>();
       batches.forEach(
           (id, batch) -> all.add(new AppendBatchInput(id, batch.events(), batch.expected())));
-      var _ = append(sender, all).whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
+      var _ =
+          append(sender, all)
+              .whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
     }
     return Stages.all(parts).thenCompose(seen -> whole);
   }

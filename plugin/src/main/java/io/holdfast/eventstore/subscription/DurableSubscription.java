@@ -33,9 +33,9 @@ import java.util.concurrent.CompletionStage;
  * only with {@link FailurePolicy#parkEvent} may parked events be handled later. With a {@link
  * TransactionalFeedHandler}, each event takes effect exactly once.
  *
- * <p>All methods but {@link #stop} act on the whole subscription, can be
- * called on any node, and have effects that survive restarts. Instances notice a change within
- * {@code holdfast.subscription.poll-interval}, after their handler has finished its current event.
+ * <p>All methods but {@link #stop} act on the whole subscription, can be called on any node, and
+ * have effects that survive restarts. Instances notice a change within {@code
+ * holdfast.subscription.poll-interval}, after their handler has finished its current event.
  *
  * <p>Stages of all methods but {@link #awaitHandled} and {@link #awaitCaughtUp} fail, unwrapped,
  * with {@link RejectedException} if the subscription could not be started, as {@link #started}

@@ -142,7 +142,8 @@ public final class TracingEventStore extends ForwardingEventStore {
   public CompletionStage<AppendAllOutcome> onAppend(AppendToStreams input, Append next) {
     long events = input.batches().stream().mapToLong(batch -> batch.events().size()).sum();
     boolean isToOneStream = input.batches().size() == 1 && input.checks().isEmpty();
-    SpanBuilder span = isToOneStream ? appendSpan(input.batches().getFirst()) : appendAllSpan(input);
+    SpanBuilder span =
+        isToOneStream ? appendSpan(input.batches().getFirst()) : appendAllSpan(input);
     return OperationSpan.traced(
         span.setAttribute(SpanAttributes.EVENT_COUNT, events),
         parent.get(),

@@ -65,8 +65,9 @@ public final class ManagerViews implements Extension {
   /** Finds a manager of the store whose sections have the path {@code config}. */
   public Optional<View> find(String config, String storedName) {
     return byManager.values().stream()
-        .filter(
-            view -> view.storedName().equals(storedName) && Destination.internalsOf(view.store()).config().equals(config))
+        .filter(view ->
+            view.storedName().equals(storedName)
+                && Destination.internalsOf(view.store()).config().equals(config))
         .findAny();
   }
 }

@@ -123,7 +123,8 @@ public final class SnapshotSubjects {
     Call call = new Call(streamId, stream.version());
     return call.run(READS, () -> store.readSnapshot(stream, name, schemaVersion))
         .thenApply(found ->
-            found.<StreamSnapshot<?>>map(arrived -> withSubjectOf(arrived, call.originals.stream())));
+            found.<StreamSnapshot<?>>map(
+                arrived -> withSubjectOf(arrived, call.originals.stream())));
   }
 
   /** Shows a snapshot that a store has read to the calls that may have asked for it. */
@@ -142,11 +143,13 @@ public final class SnapshotSubjects {
     var alike = originals.filter(one -> one.version() == snapshot.version()).toList();
     var same =
         alike.stream()
-            .filter(
-                one -> one.state() == snapshot.state() || one.streamId().equals(snapshot.streamId()))
+            .filter(one ->
+                one.state() == snapshot.state() || one.streamId().equals(snapshot.streamId()))
             .toList();
     Stream<String> subjects =
-        (same.isEmpty() ? alike.stream().filter(one -> one.name().equals(snapshot.name())) : same.stream())
+        (same.isEmpty()
+                ? alike.stream().filter(one -> one.name().equals(snapshot.name()))
+                : same.stream())
             .flatMap(one -> Stream.ofNullable(one.subject()));
     return new StreamSnapshot<>(
         snapshot.streamId(),

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The facts about a store that only Holdfast's own code needs. {@link Destination#internalsOf} finds
- * them behind any wrappers.
+ * The facts about a store that only Holdfast's own code needs. {@link Destination#internalsOf}
+ * finds them behind any wrappers.
  */
 public interface StoreInternals {
   /**

@@ -99,8 +99,8 @@ public final class Readiness {
   /** Waits for a node that is still connecting. Never fails. */
   private CompletionStage<State> stateOf(ActorRef region) {
     return find(region)
-        .thenCompose(found ->
-            found.isPresent() ? ask(found.get(), QUESTION) : completedFuture(false))
+        .thenCompose(
+            found -> found.isPresent() ? ask(found.get(), QUESTION) : completedFuture(false))
         .thenApply(isReady -> (Boolean) isReady ? State.READY : State.UNREADY)
         .exceptionally(failure -> State.UNKNOWN);
   }

@@ -399,7 +399,8 @@ class ConsoleTest {
               .POST(HttpRequest.BodyPublishers.ofString(two));
       assertThat(send(drop).body()).contains("\"discarded\":2");
     }
-    assertThat(get(SubscriptionProbes.of(many).discardMeaningOf("Bad|1", 7))).contains(DiscardMeaning.NEVER_MIND);
+    assertThat(get(SubscriptionProbes.of(many).discardMeaningOf("Bad|1", 7)))
+        .contains(DiscardMeaning.NEVER_MIND);
     assertThat(read(console, "/subscriptions/many/parked"))
         .contains("\"total\":1000")
         .doesNotContain("atLeast");

@@ -225,8 +225,7 @@ final class CommandQueueSimulation {
 
   private CommandService<Order, Calls, Noted> newService(int node) {
     EventStore delayed =
-        TestProxies.of(store,
-                (proxy, method, arguments) -> request(node, method, arguments));
+        TestProxies.of(store, (proxy, method, arguments) -> request(node, method, arguments));
     EventStore sharing =
         bug == Bug.SHARES_THROUGH_A_WRAPPER
             ? Wrapper.SHARING.around(delayed)

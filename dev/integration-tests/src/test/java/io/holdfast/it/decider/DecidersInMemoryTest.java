@@ -66,13 +66,14 @@ class DecidersInMemoryTest {
   }
 
   private EventStore watched() {
-    return TestProxies.of(store,
-            (proxy, method, arguments) -> {
-              if (method.getName().equals("readStream") && arguments[0].equals(OTHER)) {
-                beforeRead.run();
-              }
-              return method.invoke(store, arguments);
-            });
+    return TestProxies.of(
+        store,
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("readStream") && arguments[0].equals(OTHER)) {
+            beforeRead.run();
+          }
+          return method.invoke(store, arguments);
+        });
   }
 
   private void post(String account, long amount) {

@@ -90,19 +90,20 @@ class SharedStreamsTest {
 
   /** The store, which also notes the conflicts that its callers get. */
   private EventStore noting(EventStore store) {
-    return TestProxies.of(store,
-            (proxy, method, arguments) -> {
-              Object result = method.invoke(store, arguments);
-              if (method.getName().equals("appendBatch")) {
-                ((CompletionStage<?>) result)
-                    .whenComplete((appended, failure) -> {
-                      if (failure instanceof ConcurrencyException conflict) {
-                        conflicts.add(conflict);
-                      }
-                    });
-              }
-              return result;
-            });
+    return TestProxies.of(
+        store,
+        (proxy, method, arguments) -> {
+          Object result = method.invoke(store, arguments);
+          if (method.getName().equals("appendBatch")) {
+            ((CompletionStage<?>) result)
+                .whenComplete((appended, failure) -> {
+                  if (failure instanceof ConcurrencyException conflict) {
+                    conflicts.add(conflict);
+                  }
+                });
+          }
+          return result;
+        });
   }
 
   /** One student tries courses, one after the other. */

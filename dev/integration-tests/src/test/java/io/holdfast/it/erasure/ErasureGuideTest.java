@@ -374,8 +374,7 @@ class ErasureGuideTest {
     OrderCounts counts = new OrderCounts("unused", Runnable::run);
     DurableSubscriptionBuilder plain = DurableSubscription.named(name);
     EventStore wrapped =
-        TestProxies.of(
-            store, (self, method, values) -> Wrapper.call(store, method, values));
+        TestProxies.of(store, (self, method, values) -> Wrapper.call(store, method, values));
     List<ThrowingCallable> starts =
         List.of(
             () -> plain.start(store, CompletableFuture::completedFuture),

@@ -37,9 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The limits of {@code feed.keep-deleted-events}: its time, and the event store.
- */
+/** The limits of {@code feed.keep-deleted-events}: its time, and the event store. */
 @Tag("slow")
 @Tag("store")
 class KeptDeletionsExpiryTest {

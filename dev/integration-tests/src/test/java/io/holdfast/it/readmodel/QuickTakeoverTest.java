@@ -256,7 +256,9 @@ class QuickTakeoverTest {
                 .filter(name -> SubscriptionProbes.of(workflows.subscription(name)).runsHere(0))
                 .toList()
                 .equals(List.of(managers.get(1))));
-    await().until(() -> IntStream.range(0, 4).filter(SubscriptionProbes.of(readModel)::runsHere).count() <= 2);
+    await()
+        .until(() ->
+            IntStream.range(0, 4).filter(SubscriptionProbes.of(readModel)::runsHere).count() <= 2);
   }
 
   private void phase(String title) {

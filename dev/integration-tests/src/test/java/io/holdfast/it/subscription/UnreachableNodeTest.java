@@ -53,7 +53,8 @@ class UnreachableNodeTest {
   private record Everywhere(List<DurableSubscription> byNode) {
     List<Long> counts() {
       return byNode.stream()
-          .map(one -> IntStream.range(0, INSTANCES).filter(SubscriptionProbes.of(one)::runsHere).count())
+          .map(one ->
+              IntStream.range(0, INSTANCES).filter(SubscriptionProbes.of(one)::runsHere).count())
           .toList();
     }
 

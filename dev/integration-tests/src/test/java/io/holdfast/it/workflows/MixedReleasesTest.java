@@ -276,8 +276,11 @@ class MixedReleasesTest {
       Workflows first = Service.run(store);
       get(first.subscription(NAME).rescale(4));
       await()
-          .until(
-              () -> IntStream.range(0, 4).filter(SubscriptionProbes.of(first.subscription(NAME))::runsHere).count() == 2);
+          .until(() ->
+              IntStream.range(0, 4)
+                      .filter(SubscriptionProbes.of(first.subscription(NAME))::runsHere)
+                      .count()
+                  == 2);
       order("beside", 100);
       letWait("heldBeside", first);
 
@@ -341,7 +344,10 @@ class MixedReleasesTest {
     Workflows first = Bank.run(store, /* isFeeBroken= */ false);
     DurableSubscription subscription = first.subscription("Bank");
     get(subscription.rescale(4));
-    await().until(() -> IntStream.range(0, 4).filter(SubscriptionProbes.of(subscription)::runsHere).count() == 2);
+    await()
+        .until(() ->
+            IntStream.range(0, 4).filter(SubscriptionProbes.of(subscription)::runsHere).count()
+                == 2);
     awaitMoreTransfers();
 
     assertThat(old.ask("stop")).isEqualTo("stop");

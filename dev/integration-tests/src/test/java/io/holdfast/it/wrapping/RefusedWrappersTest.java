@@ -55,8 +55,8 @@ class RefusedWrappersTest {
     }
     var tallies = new TypedStreams<>(wrapper, "Tally", Marked.class);
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> JdbcReadModel.of(new JdbcDataSource(), "all", tallies, (sql, event) -> {}).start())
+        .isThrownBy(() ->
+            JdbcReadModel.of(new JdbcDataSource(), "all", tallies, (sql, event) -> {}).start())
         .withMessageContainingAll(message);
   }
 

@@ -88,8 +88,7 @@ final class ExpiryPlan {
           Answers.NO_TIMEOUT);
       // A stream may have got events between the scan's look at the subscriptions and its read.
       List<String> ids = deletions.stream().map(Deletion::streamId).toList();
-      Map<String, Set<String>> needed =
-          Operations.get(SubscriptionProbes.needing(store, ids));
+      Map<String, Set<String>> needed = Operations.get(SubscriptionProbes.needing(store, ids));
       deletions.removeIf(deletion -> needed.containsKey(deletion.streamId()));
       needed.forEach((id, names) -> spare(new Spared(id, names)));
     } finally {

@@ -40,6 +40,8 @@ class TestSliceTest {
   void takesPropertiesButTheStoreOfTheAnnotation(ApplicationContext context) {
     assertThat(context.getEnvironment().getProperty("holdfast.spring.system-name"))
         .isEqualTo("slice");
-    assertThat(Destination.internalsOf(context.getBean(EventStore.class)).config()).as("in memory").isEmpty();
+    assertThat(Destination.internalsOf(context.getBean(EventStore.class)).config())
+        .as("in memory")
+        .isEmpty();
   }
 }

@@ -91,7 +91,8 @@ public final class RunningManager {
                 .handle(events)
                 .thenRun(() -> positions.passed(events))
                 .whenComplete((done, failure) -> onCallEnded.run());
-    AwaitedSteps awaited = new AwaitedSteps(definition, inspection, host, () -> status().waitsFor());
+    AwaitedSteps awaited =
+        new AwaitedSteps(definition, inspection, host, () -> status().waitsFor());
     DurableSubscription started =
         DurableSubscription.named(processes.entityType())
             .filter(engine.routing.filter())

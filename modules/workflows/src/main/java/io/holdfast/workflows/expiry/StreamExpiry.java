@@ -187,7 +187,8 @@ public final class StreamExpiry {
   private ExpirySteps steps() {
     HoldfastReadJournal journal =
         PersistenceQuery.get(system)
-            .getReadJournalFor(HoldfastReadJournal.class, Destination.internalsOf(store).config() + ".query");
+            .getReadJournalFor(
+                HoldfastReadJournal.class, Destination.internalsOf(store).config() + ".query");
     return new ExpirySteps(
         system, store, journal, idle, Instant.now().truncatedTo(ChronoUnit.MILLIS));
   }

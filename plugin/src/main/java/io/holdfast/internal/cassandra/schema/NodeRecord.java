@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The row also lists the cluster's members, by which nodes find {@link OtherClusters}.
  *
- * <p>A failed write is only logged, because a missing row is safe. A command that needs all
- * nodes stopped overlooks this node, but its store lock shuts the node out.
+ * <p>A failed write is only logged, because a missing row is safe. A command that needs all nodes
+ * stopped overlooks this node, but its store lock shuts the node out.
  */
 public final class NodeRecord {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRecord.class);

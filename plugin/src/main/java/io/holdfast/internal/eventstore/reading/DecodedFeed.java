@@ -98,7 +98,8 @@ public record DecodedFeed(
     return decoded(types, from, sources.withKeys(items, FeedItem::event)).map(FeedEvent::event);
   }
 
-  public CompletionStage<Optional<Instant>> findLatest(FeedFilter filter, Instant before, int events) {
+  public CompletionStage<Optional<Instant>> findLatest(
+      FeedFilter filter, Instant before, int events) {
     requireNonNull(filter, "filter");
     requireNonNull(before, "before");
     if (events < 1) {

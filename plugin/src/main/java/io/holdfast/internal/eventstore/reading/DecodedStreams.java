@@ -128,7 +128,8 @@ public record DecodedStreams(
     return parts.isEmpty() ? Optional.empty() : Optional.of(parts.get(parts.size() - 1));
   }
 
-  public Source<StreamDomainEvent<?>, NotUsed> streamEvents(String streamId, ReadStreamOptions options) {
+  public Source<StreamDomainEvent<?>, NotUsed> streamEvents(
+      String streamId, ReadStreamOptions options) {
     requireNonNull(streamId, "streamId");
     requireNonNull(options, "options");
     EventQuery query = QueryTypes.named(options.query(), codec.serializer().payloadClasses());
@@ -160,7 +161,8 @@ public record DecodedStreams(
     return sources.withKeys(events, event -> event).via(new MapConcat<>(included)).take(limit);
   }
 
-  public Source<StreamDomainEvent<?>, NotUsed> subscribeToStream(String streamId, long fromVersion) {
+  public Source<StreamDomainEvent<?>, NotUsed> subscribeToStream(
+      String streamId, long fromVersion) {
     requireNonNull(streamId, "streamId");
     TypeSelection all = new TypeSelection(typeChanges, EventQuery.all());
     return decoded(streamId, all, subscriptions.toStream(streamId, fromVersion));

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *     answer as soon as {@code timeout} ends. {@code null} if it also waits for the last attempt's
  *     reply
  */
-public record RetryWindow(Streams streams, Clocks clocks, Duration timeout, @Nullable Duration limit) {
+public record RetryWindow(
+    Streams streams, Clocks clocks, Duration timeout, @Nullable Duration limit) {
   /** The same window, shortened by the time that has passed since {@code began}. */
   RetryWindow since(Moment began) {
     return new RetryWindow(streams, clocks, clocks.remaining(timeout, began), limit);

@@ -59,7 +59,9 @@ public final class SentAppends {
     this.call = call;
   }
 
-  /** Leads to {@code onAppend}. On both of its sides, refusals are values, and nothing is thrown. */
+  /**
+   * Leads to {@code onAppend}. On both of its sides, refusals are values, and nothing is thrown.
+   */
   public static Append around(ForwardingEventStore wrapper, Append next) {
     return input -> {
       SentAppends sent = new SentAppends(input);

@@ -69,7 +69,9 @@ final class HandledCalls {
     this.ended = ended;
     this.consumer = consumer;
     FeedFilter filter = consumer.filter();
-    this.storedFilter = TypeSelection.of(Destination.internalsOf(consumer.store()).typeChanges(), filter).stored(filter);
+    this.storedFilter =
+        TypeSelection.of(Destination.internalsOf(consumer.store()).typeChanges(), filter)
+            .stored(filter);
     this.actor = actor;
     var _ = ended.thenRun(() -> waiting.forEach(Runnable::run));
   }

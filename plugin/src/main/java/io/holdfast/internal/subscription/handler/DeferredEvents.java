@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The events that a handler has stored to finish them later, as a process manager does. The
- * subscription moves past them, but {@code awaitHandled} waits for them.
- * Implementations must be thread-safe and must not block.
+ * subscription moves past them, but {@code awaitHandled} waits for them. Implementations must be
+ * thread-safe and must not block.
  */
 @FunctionalInterface
 public interface DeferredEvents {

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletionStage;
  * @param positions decides where the instances resume after a reset
  * @param deferred the events for which {@code awaitHandled} waits although the handler has returned
  */
-public record ManagerHandler(FeedBatchHandler events, PositionLog positions, DeferredEvents deferred)
+public record ManagerHandler(
+    FeedBatchHandler events, PositionLog positions, DeferredEvents deferred)
     implements FeedBatchHandler {
   @Override
   public CompletionStage<?> handle(List<FeedEvent> batch) throws Exception {

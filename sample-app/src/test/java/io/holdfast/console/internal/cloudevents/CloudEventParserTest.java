@@ -289,8 +289,7 @@ class CloudEventParserTest {
     JsonFormat sdk = new JsonFormat();
     for (int seed = 1; seed <= 2_000; seed++) {
       ObjectNode written = new RandomCloudEvents(seed).next("order-1", "e1");
-      CloudEventParser.Parsed parsed =
-          all.parse(written.toString());
+      CloudEventParser.Parsed parsed = all.parse(written.toString());
       NewEvent<JsonNode> event = parsed.event();
       StreamDomainEvent<?> stored =
           new StreamDomainEvent<>(

@@ -66,7 +66,10 @@ final class LogText extends Reader {
       decoded =
           new InputStreamReader(
               BOMInputStream.builder().setInputStream(bytes).setByteOrderMarks(MARKS).get(),
-              charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(INVALID));
+              charset
+                  .newDecoder()
+                  .onMalformedInput(CodingErrorAction.REPLACE)
+                  .replaceWith(INVALID));
     } catch (IOException e) {
       throw explained(e);
     }

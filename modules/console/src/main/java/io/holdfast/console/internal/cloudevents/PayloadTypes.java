@@ -66,7 +66,8 @@ public final class PayloadTypes {
 
   /** A stream's events for an export. Their metadata names each type other than plain JSON. */
   public static Source<StreamDomainEvent<?>, NotUsed> toExport(EventStore store, String streamId) {
-    return Destination.viewOf(store, new ContentReading(/* withObjects= */ true, /* prefersRedacted= */ false))
+    return Destination.viewOf(
+            store, new ContentReading(/* withObjects= */ true, /* prefersRedacted= */ false))
         .orElse(store)
         .streamEvents(streamId, ReadStreamOptions.all())
         .map(PayloadTypes::withContentType);

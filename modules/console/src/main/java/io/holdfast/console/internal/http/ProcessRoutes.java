@@ -82,7 +82,10 @@ public final class ProcessRoutes extends Responder {
   private CompletionStage<HttpResponse> deadlines(String manager, HttpRequest request) {
     int skipped = (int) new Parameters(request).number("after", 0, MAX_SKIPPED).orElse(0);
     String waitsFor =
-        running.find(Destination.internalsOf(store).config(), manager).flatMap(view -> view.waitsFor().get()).orElse(null);
+        running
+            .find(Destination.internalsOf(store).config(), manager)
+            .flatMap(view -> view.waitsFor().get())
+            .orElse(null);
     return reader(manager)
         .deadlines(skipped, PAGE)
         .thenApply(page -> {

@@ -42,7 +42,8 @@ public record FirstStart(
 
   /** Call this only while the manager's subscription does not exist. It stores nothing. */
   public CompletionStage<?> check() {
-    if (definition.from().isPresent() || Destination.internalsOf(store()).config().isEmpty()) { // A test in memory.
+    if (definition.from().isPresent()
+        || Destination.internalsOf(store()).config().isEmpty()) { // A test in memory.
       return completedFuture(true);
     }
     return hasBookkeeping()
