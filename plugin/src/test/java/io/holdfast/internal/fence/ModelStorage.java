@@ -1473,7 +1473,8 @@ final class ModelStorage {
         unannounced = birth;
         row = Optional.of(StreamOwnership.createdBy(birth.owner()));
         return completedFuture(null);
-      } else if (fault == Fault.OWN_BIRTHS_TAKEN_FOR_ONE) {
+      }
+      if (fault == Fault.OWN_BIRTHS_TAKEN_FOR_ONE) {
         row = Optional.of(StreamOwnership.createdBy(birth.owner()));
       } else if (fault == Fault.LOOK_BEFORE_BIRTH) {
         row = Optional.ofNullable(rowWith(List.of(birth)));

@@ -4,7 +4,6 @@ package io.holdfast.workflows.expiry;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.workflows.common.TypeSpelling;
 import io.holdfast.query.HoldfastReadJournal;
@@ -27,10 +26,10 @@ import org.slf4j.LoggerFactory;
  * Permanently deletes the events beyond {@code maxAge} and {@code maxCount} in all streams, and on
  * request the idle streams of one entity type. Immutable and thread-safe.
  *
- * <p>It spares each stream in which a durable subscription has an unhandled or a parked event, as
- * {@link DurableSubscription#needing} finds them. A stream in use still deletes the events beyond
- * its own limits. Versions, limits, closed flags and unique keys stay, and so do the events of
- * persistent actors. Runs may overlap and be repeated.
+ * <p>It spares each stream in which a durable subscription has an unhandled or a parked event, even
+ * if the subscription is paused or stopped. A stream in use still deletes the events beyond its own
+ * limits. Versions, limits, closed flags and unique keys stay, and so do the events of persistent
+ * actors. Runs may overlap and be repeated.
  */
 public final class StreamExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(StreamExpiry.class);
@@ -126,7 +125,8 @@ public final class StreamExpiry {
    *
    * @param listener is called after each id, one call at a time. It must not block
    * @return fails with a {@link io.holdfast.query.QueryUnavailableException} if the ids cannot be
-   *     listed, like {@link DurableSubscription#needing}, or with the listener's exception
+   *     listed, with an {@link io.holdfast.eventstore.UnavailableException} if the subscriptions
+   *     cannot be read, or with the listener's exception
    */
   public CompletionStage<ExpiryProgress> run(Consumer<ExpiryProgress> listener) {
     requireNonNull(listener, "listener");

@@ -72,9 +72,7 @@ public final class QueryTypes {
         checks);
   }
 
-  /**
-   * @throws RejectedException if a class is unknown
-   */
+  /** Throws a {@link RejectedException} if a class is unknown. */
   public static FeedFilter named(FeedFilter filter, EventSerializer serializer) {
     Set<String> types = ClassTypes.named(filter.eventTypes(), serializer.payloadClasses());
     Refusals.reject(Refusals.ALL_STREAMS, ClassTypes.check(types));

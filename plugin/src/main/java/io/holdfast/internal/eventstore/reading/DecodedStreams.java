@@ -61,9 +61,7 @@ public record DecodedStreams(
     List<TypeChange> typeChanges,
     EventStoreSettings settings,
     TimeLimit time) {
-  /**
-   * @param pageBytes present if the caller wants only one page
-   */
+  /** Reads a range, or only its first page if {@code pageBytes} is present. */
   public CompletionStage<ReadStreamResult> readStream(
       String streamId, ReadStreamOptions options, OptionalLong pageBytes) {
     requireNonNull(streamId, "streamId");

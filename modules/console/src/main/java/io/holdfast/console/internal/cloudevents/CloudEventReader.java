@@ -2,6 +2,7 @@
 package io.holdfast.console.internal.cloudevents;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.console.internal.cloudevents.CloudEventParser.Parsed;
@@ -102,7 +103,8 @@ public final class CloudEventReader implements AutoCloseable {
           place, bytes.length, String.valueOf(e.getMessage()), e.streamId().orElse(null));
     }
     String identity = parsed.source() + " " + parsed.id();
-    SeenIds.Earlier earlier = ids.add(parsed.streamId(), identity, parsed.event().id(), place);
+    SeenIds.Earlier earlier =
+        ids.add(parsed.streamId(), identity, requireNonNull(parsed.event().id()), place);
     if (earlier.duplicateOf() != null) {
       String reason =
           "a duplicate: %s has the same 'source' and 'id' in the same stream"
