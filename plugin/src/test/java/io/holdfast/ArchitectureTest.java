@@ -317,8 +317,9 @@ class ArchitectureTest {
                   "eventstore",
                   "eventstore.codec",
                   "eventstore.reading",
-                  "eventstore.writing",
+                  "eventstore.wrappers", "eventstore.writing",
                   "entity"))
+          .ignoreDependency(api("eventstore.decider"), internal("eventstore.wrappers"))
           .ignoreDependency(api("eventstore.protocol"), internal("entity", "attempt"))
           .ignoreDependency(
               api("eventstore.subscription"),

@@ -2,8 +2,8 @@
 package io.holdfast.eventstore;
 
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.wrappers.SentAppends;
 import io.holdfast.internal.eventstore.writing.AppendOutcomes;
-import io.holdfast.internal.eventstore.writing.SentAppends;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

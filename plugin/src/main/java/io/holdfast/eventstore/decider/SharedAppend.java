@@ -15,7 +15,7 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.StoreView;
-import io.holdfast.internal.eventstore.writing.SentAppends;
+import io.holdfast.internal.eventstore.wrappers.SentAppends;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

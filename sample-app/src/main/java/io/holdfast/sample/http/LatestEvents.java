@@ -46,7 +46,7 @@ public final class LatestEvents extends Responder {
   }
 
   /** The route {@code /api/latest-events}. */
-  Route route() {
+  public Route route() {
     return path(
         "latest-events",
         () -> get(() -> answer(this::page, "before", "limit", "category", "type", "tag")));

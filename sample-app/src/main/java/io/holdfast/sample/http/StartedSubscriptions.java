@@ -15,7 +15,6 @@ import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.eventstore.subscription.SubscriptionStatus;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscriptionstore.ParkedRows.Listing;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -105,8 +104,8 @@ final class StartedSubscriptions implements Subscriptions {
   }
 
   @Override
-  public CompletionStage<Listing> firstParked(String name) {
-    return find(name).parked().thenApply(all -> new Listing(all, /* orMore= */ false));
+  public CompletionStage<FirstParked> firstParked(String name) {
+    return find(name).parked().thenApply(all -> new FirstParked(all, /* orMore= */ false));
   }
 
   @Override

@@ -89,7 +89,7 @@ public final class TransferRoutes extends Responder {
   }
 
   /** The routes below {@code /api}. */
-  Route route() {
+  public Route route() {
     return concat(
         path(
             "import",

@@ -81,7 +81,7 @@ class RefusedWrappersTest {
     failure(tallies.append("1", new Marked(1)), RejectedException.class);
   }
 
-  private static final class WithOwnAppend extends Wrapper.Checking {
+  static final class WithOwnAppend extends Wrapper.Checking {
     WithOwnAppend(EventStore store) {
       super(store, batch -> {}, /* shares= */ false);
     }

@@ -35,7 +35,7 @@ public final class LifecycleRoutes extends Responder {
   }
 
   /** The routes below {@code /api/streams}. */
-  Route route() {
+  public Route route() {
     return pathPrefix(
         PathMatchers.segment(),
         id ->

@@ -58,7 +58,7 @@ public final class LiveRoutes extends Responder {
   }
 
   /** The routes below {@code /api}. */
-  Route route() {
+  public Route route() {
     return concat(
         path(
             "events",

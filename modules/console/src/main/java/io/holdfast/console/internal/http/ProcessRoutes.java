@@ -51,7 +51,7 @@ public final class ProcessRoutes extends Responder {
   }
 
   /** The routes below {@code /api}. */
-  Route route() {
+  public Route route() {
     return pathPrefix(
         "processes",
         () ->

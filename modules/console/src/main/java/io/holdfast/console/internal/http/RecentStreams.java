@@ -67,7 +67,7 @@ public final class RecentStreams extends Responder {
   }
 
   /** The route {@code /api/recent-streams}. */
-  Route route() {
+  public Route route() {
     return path(
         "recent-streams",
         () -> get(() -> answer(this::list, "category", "search", "limit", "hideWorkflows")));

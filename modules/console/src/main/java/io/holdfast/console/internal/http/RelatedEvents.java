@@ -39,7 +39,7 @@ public final class RelatedEvents extends Responder {
   }
 
   /** The routes below {@code /api}. */
-  Route route() {
+  public Route route() {
     return concat(
         path(
             "related-events",

@@ -36,7 +36,7 @@ public final class SearchRoute extends Responder {
   }
 
   /** The route {@code /api/search}. */
-  Route route() {
+  public Route route() {
     return path(
         "search",
         () -> get(() -> answer(this::page, "from", "to", "type", "tag", "correlationId", "after")));

@@ -18,7 +18,7 @@ public final class StoreRoute extends Responder {
   }
 
   /** The route {@code /api/store}. */
-  Route route() {
+  public Route route() {
     return path("store", () -> get(() -> answer(request -> names())));
   }
 

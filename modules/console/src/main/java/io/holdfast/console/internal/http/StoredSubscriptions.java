@@ -15,7 +15,6 @@ import io.holdfast.internal.subscription.operations.InstanceReport;
 import io.holdfast.internal.subscription.operations.Overview;
 import io.holdfast.internal.subscription.operations.ParkedChoice;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
-import io.holdfast.internal.subscriptionstore.ParkedRows.Listing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +57,7 @@ final class StoredSubscriptions implements Subscriptions {
     return firstParked(overview.name()).handle((parked, failure) -> json(overview, parked));
   }
 
-  private static ObjectNode json(Overview overview, @Nullable Listing parked) {
+  private static ObjectNode json(Overview overview, @Nullable FirstParked parked) {
     ObjectNode json =
         ApiJson.MAPPER
             .createObjectNode()
@@ -71,7 +70,7 @@ final class StoredSubscriptions implements Subscriptions {
     return json.put("parkedAtLeast", parked != null && parked.orMore());
   }
 
-  private static ObjectNode json(InstanceReport report, @Nullable Listing parked) {
+  private static ObjectNode json(InstanceReport report, @Nullable FirstParked parked) {
     Long count =
         parked == null
             ? null
@@ -104,8 +103,10 @@ final class StoredSubscriptions implements Subscriptions {
   }
 
   @Override
-  public CompletionStage<Listing> firstParked(String name) {
-    return operations.firstParked(name, SubscriptionRoutes.MAX_PARKED);
+  public CompletionStage<FirstParked> firstParked(String name) {
+    return operations
+        .firstParked(name, SubscriptionRoutes.MAX_PARKED)
+        .thenApply(found -> new FirstParked(found.events(), found.orMore()));
   }
 
   @Override

@@ -71,7 +71,7 @@ public final class StreamList extends Responder {
   }
 
   /** The routes of lists below {@code /api/streams}. */
-  Route route() {
+  public Route route() {
     return concat(
         pathEnd(() -> get(() -> answer(this::page, "prefix", "after", "limit", "hideWorkflows"))),
         path(

@@ -43,7 +43,7 @@ public final class StreamRoutes extends Responder {
   }
 
   /** The routes below {@code /api/streams}. */
-  Route route() {
+  public Route route() {
     return pathPrefix(
         PathMatchers.segment(),
         id ->

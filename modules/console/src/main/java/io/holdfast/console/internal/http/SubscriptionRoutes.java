@@ -41,7 +41,7 @@ public final class SubscriptionRoutes extends Responder {
   }
 
   /** The routes below {@code /api/subscriptions}. */
-  Route route() {
+  public Route route() {
     return concat(
         pathEnd(() -> get(() -> answer(request -> list()))),
         pathPrefix(PathMatchers.segment(), this::route));

@@ -8,7 +8,6 @@ import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.operations.ParkedChoice;
-import io.holdfast.internal.subscriptionstore.ParkedRows.Listing;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -23,7 +22,7 @@ public interface Subscriptions {
   /** The history of the lag. */
   ObjectNode lag(String name);
 
-  CompletionStage<Listing> firstParked(String name);
+  CompletionStage<FirstParked> firstParked(String name);
 
   CompletionStage<List<ParkedEvent>> parked(String name, Choice which);
 
@@ -34,6 +33,9 @@ public interface Subscriptions {
 
   /** The changes of a whole subscription. */
   List<Change> changes();
+
+  /** Some parked events; {@code orMore} says that others may follow. */
+  record FirstParked(List<ParkedEvent> events, boolean orMore) {}
 
   /** The parked events that a request names. */
   record Choice(ParkedChoice named) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.internal.eventstore.writing;
+package io.holdfast.internal.eventstore.wrappers;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -15,6 +15,7 @@ import io.holdfast.eventstore.WriteStatus;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.calls.Refusals;
+import io.holdfast.internal.eventstore.writing.AppendOutcomes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
