@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Command services, subscriptions and workflows find Holdfast's store through {@link #delegate}.
  * They refuse any other kind of wrapper with an {@link IllegalArgumentException}, and also a
- * subclass that overrides one of the append methods.
+ * subclass that overrides one of the append methods. Typed streams refuse such a subclass, too.
  *
  * <p>Short forms, such as {@link #readStream(String)}, call the methods that this class declares.
  * Override both other forms of {@code readStream}: typed streams and deciders read pages. If you
@@ -91,8 +91,8 @@ public abstract class ForwardingEventStore implements EventStore {
    * immediately, with the same stream, condition and number of events, the shared append is
    * rejected, and its commands are tried in smaller groups.
    *
-   * <p>A {@linkplain ProxyTargets proxy} below this wrapper may get the events of all commands in
-   * one batch. If that could do harm, return {@link #delegateAllowsSharedAppends}.
+   * <p>The advice of a {@linkplain ProxyTargets proxy} below this wrapper may get the events of all
+   * commands in one batch. If that could do harm, return {@link #delegateAllowsSharedAppends}.
    */
   public boolean allowsSharedAppends() {
     return false;

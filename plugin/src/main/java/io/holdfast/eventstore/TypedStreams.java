@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.eventstore.Delegates;
 import io.holdfast.internal.eventstore.EntityTypes;
 import io.holdfast.internal.eventstore.reading.WholeStreams;
 import java.time.Duration;
@@ -46,7 +47,8 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
   private static final char SEPARATOR = '|';
 
   /**
-   * @throws IllegalArgumentException if the entity type is empty or contains a {@code |}
+   * @throws IllegalArgumentException if the entity type is empty or contains a {@code |}, or if a
+   *     {@link ForwardingEventStore} overrides an append method
    */
   public TypedStreams {
     requireNonNull(store, "store");
@@ -56,7 +58,7 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
           "entity type '%s': must have a character, and no '|', which separates it from the entity's id"
               .formatted(entityType));
     }
-    EntityTypes.declare(store, entityType);
+    EntityTypes.declare(Delegates.checkOverrides(store), entityType);
   }
 
   private static boolean isNoPart(String text) {

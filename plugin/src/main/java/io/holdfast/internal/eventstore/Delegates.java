@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Follows wrappers to the store of Holdfast, and refuses those that break the rule for them. */
-final class Delegates {
+public final class Delegates {
   private static final Set<String> APPENDS =
       Set.of("append", "appendBatch", "appendAll", "tryAppend", "tryAppendAll");
 
@@ -59,27 +59,43 @@ final class Delegates {
   }
 
   static StoreInternals innermost(EventStore store) {
-    if (requireNonNull(store, "store") instanceof StoreInternals own) {
+    EventStore last = checkOverrides(requireNonNull(store, "store"));
+    if (last instanceof StoreInternals own) {
       return own;
     }
-    for (ProxyTargets proxies : PROXIES) {
-      Optional<EventStore> target = proxies.targetOf(store);
-      if (target.isPresent()) {
-        return innermost(target.get());
-      }
-    }
-    String name = store.getClass().getName();
-    if (!(store instanceof ForwardingEventStore wrapper)) {
-      throw new IllegalArgumentException(
-          "%s is neither a store of Holdfast nor a ForwardingEventStore. Let a wrapper extend ForwardingEventStore, and see appends in onAppend. In place of a mock, use InMemoryEventStore"
-              .formatted(name));
+    throw new IllegalArgumentException(
+        "%s is neither a store of Holdfast nor a ForwardingEventStore. Let a wrapper extend ForwardingEventStore, and see appends in onAppend. In place of a mock, use InMemoryEventStore"
+            .formatted(last.getClass().getName()));
+  }
+
+  /**
+   * Follows proxies and subclasses of {@link ForwardingEventStore}, and returns the first other
+   * store, which may be a mock.
+   *
+   * @throws IllegalArgumentException if a subclass overrides an append method
+   */
+  public static EventStore checkOverrides(EventStore store) {
+    EventStore target = behindProxies(store);
+    if (!(target instanceof ForwardingEventStore wrapper)) {
+      return target;
     }
     List<String> overridden = OVERRIDDEN_APPENDS.get(wrapper.getClass());
     if (!overridden.isEmpty()) {
       throw new IllegalArgumentException(
           "the wrapper %s overrides %s, which not every append passes. Move that code to ForwardingEventStore.onAppend, which sees all appends"
-              .formatted(name, String.join(", ", overridden)));
+              .formatted(wrapper.getClass().getName(), String.join(", ", overridden)));
     }
-    return innermost(wrapper.delegate());
+    EventStore delegate = wrapper.delegate();
+    return delegate == null ? wrapper : checkOverrides(delegate); // A mock has none.
+  }
+
+  static EventStore behindProxies(EventStore store) {
+    for (ProxyTargets proxies : PROXIES) {
+      Optional<EventStore> target = proxies.targetOf(store);
+      if (target.isPresent()) {
+        return behindProxies(target.get());
+      }
+    }
+    return store;
   }
 }

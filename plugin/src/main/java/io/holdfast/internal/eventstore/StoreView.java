@@ -32,7 +32,9 @@ public record StoreView(
       wrappers.add(0, wrapper);
       sender = wrapper.delegate();
     }
-    boolean shares = allowsSharedAppends(store) && !(sender instanceof ForwardingEventStore);
+    boolean shares =
+        allowsSharedAppends(store)
+            && !(Delegates.behindProxies(sender) instanceof ForwardingEventStore);
     return new StoreView(store, wrappers, shares ? sender : null);
   }
 

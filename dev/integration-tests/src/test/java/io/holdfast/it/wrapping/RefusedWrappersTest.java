@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.wrapping;
 
-import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -53,10 +52,11 @@ class RefusedWrappersTest {
         assertThatIllegalArgumentException().isThrownBy(use).withMessageContainingAll(message);
       }
     }
-    var tallies = new TypedStreams<>(wrapper, "Tally", Marked.class);
     assertThatIllegalArgumentException()
-        .isThrownBy(() ->
-            JdbcReadModel.of(new JdbcDataSource(), "all", tallies, (sql, event) -> {}).start())
+        .isThrownBy(() -> {
+          var tallies = new TypedStreams<>(wrapper, "Tally", Marked.class);
+          JdbcReadModel.of(new JdbcDataSource(), "all", tallies, (sql, event) -> {}).start();
+        })
         .withMessageContainingAll(message);
   }
 
@@ -74,11 +74,25 @@ class RefusedWrappersTest {
     assertRefused(new Overriding(store) {}, "overrides appendBatch");
   }
 
+  /** Their {@code tryAppend} would skip its guard, and its failure could hide a stored append. */
   @Test
-  void typedStreamsPassTheGuardOfSuchASubclass() {
-    var tallies = new Overriding(store).streams("Tally", Marked.class);
+  void typedStreamsRefuseSuchASubclass() {
+    EventStore wrapper = new Overriding(store);
 
-    failure(tallies.append("1", new Marked(1)), RejectedException.class);
+    for (EventStore given : List.of(wrapper, Wrapper.SHARING.around(wrapper))) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> given.streams("Tally", Marked.class))
+          .withMessageContainingAll("overrides appendBatch", "onAppend");
+    }
+  }
+
+  @Test
+  void typedStreamsAcceptAnotherImplementationOfTheInterface() {
+    EventStore proxy =
+        Wrapper.proxy(EventStore.class, (self, method, all) -> Wrapper.call(store, method, all));
+    var tallies = Wrapper.SHARING.around(proxy).streams("Tally", Marked.class);
+
+    assertThat(get(tallies.append("1", new Marked(1))).currentVersion()).isEqualTo(1);
   }
 
   static final class WithOwnAppend extends Wrapper.Checking {

@@ -12,6 +12,8 @@ import io.holdfast.it.wrapping.Tally.Marked;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.opentelemetry.api.OpenTelemetry;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 class UnsharedAppendsTest {
@@ -29,5 +31,18 @@ class UnsharedAppendsTest {
           .asString()
           .contains("Item|busy", "allowsSharedAppends()");
     }
+  }
+
+  @Test
+  void aWrapperBehindAProxyGetsEachCommandAlone() {
+    List<Integer> sizes = new CopyOnWriteArrayList<>();
+    EventStore guard =
+        Wrapper.FORWARDING.around(
+            InMemoryEventStore.of(Marked.class), batch -> sizes.add(batch.events().size()));
+    Tally tally = new Tally(Wrapper.SHARING.around(Wrapper.PROXY.around(guard)));
+
+    tally.burst("Item|busy", 20, mark -> tally.service.handle("Item|busy", mark));
+
+    assertThat(sizes).hasSizeGreaterThanOrEqualTo(20).containsOnly(1);
   }
 }

@@ -73,6 +73,7 @@ class CloudEventReaderTest {
             A + B,
             array,
             "[" + A + "]\n[]\n[\n" + B + ",\n]",
+            "\ufeff[" + A + "]\r\n\ufeff" + pretty("[" + B + "]"),
             pretty(array),
             pretty(A) + "\n" + pretty(B),
             array.replace("{", "\n{"))) {
@@ -111,6 +112,16 @@ class CloudEventReaderTest {
       entries = read(bytes(cut + "\n" + A + "\n" + B));
       assertThat(entries).as(cut).hasSize(3).endsWith("a", "b");
       assertThat(entries.getFirst()).startsWith("line 1: no JSON");
+    }
+  }
+
+  @Test
+  void findsTheLinesAroundOneThatBeginsWithItsArray() throws IOException {
+    String torn = "[{\"sku\":\"x\"},{\"sku\":\"y\"}]}}";
+    for (List<String> lines : List.of(List.of(torn, A, B), List.of(A, torn, B))) {
+      assertThat(read(bytes(String.join("\n", lines))))
+          .filteredOn(entry -> !entry.startsWith("line " + (lines.indexOf(torn) + 1)))
+          .containsExactly("a", "b");
     }
   }
 

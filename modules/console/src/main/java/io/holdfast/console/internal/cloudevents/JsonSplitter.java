@@ -65,6 +65,8 @@ final class JsonSplitter {
   private Place place = new Place(0, 0);
   private boolean hadObject;
   private boolean hadArray;
+  private int bracketLine;
+  private boolean isInArray;
   private boolean isJsonLines = true;
   private @Nullable LineNumberReader lines;
 
@@ -112,11 +114,16 @@ final class JsonSplitter {
   private void enterObject() throws IOException {
     for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
       if (token == JsonToken.START_OBJECT) {
-        isJsonLines &= parser.getParsingContext().getNestingDepth() == 1;
+        isInArray = parser.getParsingContext().getNestingDepth() > 1;
         return;
       } else if (token.isScalarValue() || parser.getParsingContext().getNestingDepth() > 1) {
         throw new JsonParseException(parser, "no JSON object");
       }
+      // A line that has lost its beginning may begin with a whole array.
+      int line = parser.currentLocation().getLineNr();
+      isJsonLines &= token == JsonToken.START_ARRAY || !isInArray || line == bracketLine;
+      bracketLine = line;
+      isInArray = false;
       hadArray = true;
     }
   }
@@ -126,6 +133,7 @@ final class JsonSplitter {
     JsonLocation at = parser.currentLocation();
     String rest = keptUpTo(Long.MAX_VALUE);
     if (!isJsonLines
+        || isInArray
         || (!hadObject && at.getLineNr() > startLine && SEVERAL_LINES.matcher(rest).lookingAt())) {
       String reason =
           keptUpTo(at.getCharOffset() + 1).contains(LogText.INVALID)
@@ -171,6 +179,8 @@ final class JsonSplitter {
 
   /** Keeps the text from the latest object on. */
   private final class Keeping extends FilterReader {
+    private char last;
+
     Keeping(Reader text) {
       super(text);
     }
@@ -184,6 +194,12 @@ final class JsonSplitter {
             parser, "the text has over %s characters, the most for one event".formatted(maxLength));
       }
       int count = super.read(target, offset, length);
+      for (int i = offset; i < offset + count; i++) {
+        if (target[i] == '\ufeff' && last == '\n') {
+          target[i] = ' '; // The byte order mark of a joined file. No string has a line break.
+        }
+        last = target[i];
+      }
       kept.append(target, offset, Math.max(0, count));
       return count;
     }
