@@ -317,7 +317,8 @@ class ArchitectureTest {
                   "eventstore",
                   "eventstore.codec",
                   "eventstore.reading",
-                  "eventstore.wrappers", "eventstore.writing",
+                  "eventstore.wrappers",
+                  "eventstore.writing",
                   "entity"))
           .ignoreDependency(api("eventstore.decider"), internal("eventstore.wrappers"))
           .ignoreDependency(api("eventstore.protocol"), internal("entity", "attempt"))
