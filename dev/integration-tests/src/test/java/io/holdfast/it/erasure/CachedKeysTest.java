@@ -193,7 +193,7 @@ class CachedKeysTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"MINIMAL", "SHARING"})
+  @EnumSource(names = {"PROXY", "SHARING"})
   @Tag("essential")
   void theNextCommandSeesAnErasureOfItsStore(Wrapper wrapper) {
     EventStore store = start(LONG, 3);
